@@ -2,6 +2,7 @@ import Synchronization
 
 /// The supervised thread that has lately had most of the processor, sampled in real time and only for reports.
 package struct BusyThread: Equatable, Sendable {
+  /// The busiest thread is chosen anew after this many samples, about half a second; it needs over a third of them.
   private static let samplesPerVote: Int = 10
   private static let board: Mutex<(samples: [BusyThread?], winner: BusyThread?)> = Mutex(([], nil))
 

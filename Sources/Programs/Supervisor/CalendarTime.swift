@@ -31,7 +31,7 @@ package struct CalendarTime: Hashable, Sendable, CustomStringConvertible {
     seconds = match.4 == "-" ? plain.seconds + offset : plain.seconds - offset
   }
 
-  package var nanoseconds: Int64 { Int64(seconds) * 1_000_000_000 }
+  package var nanoseconds: RawInstant { Int64(seconds) * 1_000_000_000 }
 
   /// In UTC, such as `2026-01-01`.
   package var day: String { String(description.prefix(10)) }

@@ -9,7 +9,7 @@ package protocol ExternalProgram: AnyObject {
   func feed(_ line: String)
 
   /// Lets the program do what it can at an instant, at which the node's wall clock shows `wallClock`.
-  func run(at now: Int64, wallClock: Int64) -> ProgramStep
+  func run(at now: RawInstant, wallClock: RawInstant) -> ProgramStep
 
   /// What it has written to stdout since the last line break.
   var unendedLine: String { get }
@@ -26,7 +26,7 @@ package struct ProgramStep: Sendable {
   /// The complete lines of stdout.
   package var output: [String] = []
   /// The lines of stderr, each with the time at which it was completed.
-  package var errors: [(time: Int64, text: String)] = []
+  package var errors: [(time: RawInstant, text: String)] = []
   /// How many bytes it has written to stderr since the last line break.
   package var unendedLength: Int = 0
   /// The lines that a real server has written to its file of assertions, each with its line break.
@@ -37,7 +37,7 @@ package struct ProgramStep: Sendable {
   package var checksum: UInt64 { digest.value }
   var digest: Digest = Digest()
   /// When the program has to run again even without input; nil if only input can wake it.
-  package var wake: Int64?
+  package var wake: RawInstant?
   /// Why the program is gone, if it is.
   package var failure: ProgramFailure?
   /// The system calls that failed because the supervisor does not simulate them.
@@ -108,7 +108,7 @@ package struct ProgramLimits: Hashable, Sendable {
   /// The output on stdout and stderr within one second of its clock, in MiB.
   package var output: Int = 64
   /// The processor time of a thread between two system calls, in nanoseconds.
-  package var spin: Int64 = 3_000_000_000
+  package var spin: RawDuration = 3_000_000_000
 
   /// Creates the default limits.
   package init() {}

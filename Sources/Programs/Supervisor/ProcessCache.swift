@@ -2,6 +2,9 @@ import Synchronization
 
 /// The latest results of a costly, deterministic function, which this process keeps for all of its runs.
 package final class ProcessCache<Key: Equatable & Sendable, Value: Sendable>: Sendable {
+  /// How many results are kept; without a bound, shrinking would fill the memory with ever new clusters.
+  private static var capacity: Int { 32 }
+
   private let entries: Mutex<[(key: Key, value: Value)]> = Mutex([])
 
   package init() {}
@@ -11,8 +14,8 @@ package final class ProcessCache<Key: Equatable & Sendable, Value: Sendable>: Se
     entries.withLock { entries in
       if let known = entries.first(where: { $0.key == key }) { return known.value }
       let value: Value = make()
-      // Shrinking makes ever new clusters.
-      if entries.count == 32 { entries.removeFirst() }
+
+      if entries.count == Self.capacity { entries.removeFirst() }
       entries.append((key, value))
       return value
     }

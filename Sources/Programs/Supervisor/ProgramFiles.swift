@@ -70,10 +70,10 @@ package struct ProgramFiles {
     }
     let starters: [[Substring]] = [["exec"], ["command", "-v"]]
     return lines.filter { $0.first?.hasPrefix("#") == false }.flatMap { words -> [String] in
-      let places: [Int] = words.indices.filter { place in
-        starters.contains { words[..<place].suffix($0.count).elementsEqual($0) }
+      let indices: [Int] = words.indices.filter { index in
+        starters.contains { words[..<index].suffix($0.count).elementsEqual($0) }
       }
-      return places.map { String(words[$0]) }.filter { $0 != "$" }
+      return indices.map { String(words[$0]) }.filter { $0 != "$" }
     }
   }
 

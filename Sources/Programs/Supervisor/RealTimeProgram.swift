@@ -9,7 +9,7 @@ package final class RealTimeClock {
   package init() {}
 
   /// Sleeps until an instant; a program whose `run` is overdue belongs to a paused node, and is stopped.
-  fileprivate func wait(until now: Int64) {
+  fileprivate func wait(until now: RawInstant) {
     for program in programs where program.due < now { program.suspend() }
     let (seconds, attoseconds) = (origin + .nanoseconds(now) - .now).components
     guard seconds > 0 || attoseconds > 0 else { return }
@@ -26,7 +26,8 @@ final class RealTimeProgram: ExternalProgram {
   /// It first reads the program's ID, because a wrapper such as `timeout` starts a group of its own.
   private static let guardScript: String =
     "trap '' HUP PIPE; read program; read line; kill -s KILL -- -$program $program; kill -s KILL 0"
-  private static let intervals: ClosedRange<Int64> = 250_000...5_000_000
+  /// The bounds of the time between two polls of the pipes, which is a quarter of the time since the last activity.
+  private static let intervals: ClosedRange<RawDuration> = 250_000...5_000_000
 
   private let clock: RealTimeClock
   private let limits: ProgramLimits
@@ -35,10 +36,10 @@ final class RealTimeProgram: ExternalProgram {
   /// The guard, which leads the process group; zero once all are dead.
   private var group: pid_t
   private var identifier: pid_t = 0
-  private var lastActivity: Int64?
+  private var lastActivity: RawInstant?
   private var isSuspended: Bool = false
   /// When `run` is to be called again.
-  fileprivate private(set) var due: Int64 = .max
+  fileprivate private(set) var due: RawInstant = .max
 
   init(_ launch: Launch, clock: RealTimeClock) throws(ProgramFailure) {
     (self.clock, limits) = (clock, launch.limits)
@@ -64,7 +65,7 @@ final class RealTimeProgram: ExternalProgram {
     lastActivity = nil
   }
 
-  func run(at now: Int64, wallClock: Int64) -> ProgramStep {
+  func run(at now: RawInstant, wallClock: RawInstant) -> ProgramStep {
     guard group != 0 else { return ProgramStep() }
     due = .max
     clock.wait(until: now)
@@ -86,7 +87,7 @@ final class RealTimeProgram: ExternalProgram {
   }
 
   /// Reads all output; the exit is looked for first, so that no last words are missed.
-  private func collect(at now: Int64) throws(ProgramFailure) {
+  private func collect(at now: RawInstant) throws(ProgramFailure) {
     var status: Int32 = 0
     let hasEnded = waitpid(identifier, &status, WNOHANG) == identifier
     if hasEnded { identifier = 0 }

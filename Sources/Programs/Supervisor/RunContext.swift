@@ -25,5 +25,5 @@ package struct Instruments: @unchecked Sendable {
   package var debugger: Debugger?
   package var coverage: CoverageLog?
   /// For a rerun: the only stalls that it has, as lengths by their keys.
-  package var stalls: [UInt64: Int64]?
+  package var stalls: [UInt64: RawDuration]?
 }

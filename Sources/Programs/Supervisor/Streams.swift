@@ -68,7 +68,8 @@ struct Streams {
     return partialLines.count - 1
   }
 
-  mutating func endCommand(_ stream: Int, as end: ProgramFailure, at time: Int64) {
+  mutating func endCommand(_ stream: Int, as end: ProgramFailure, at time: RawInstant) {
+    assert(stream >= Self.firstCommand, "the first streams are the program's own")
     if !partialLines[stream].isEmpty { endLine(of: stream, at: time) }
     commandInputs[stream] = nil
     step.commandEvents.append((stream, .ended(end)))
@@ -91,7 +92,7 @@ struct Streams {
   }
 
   /// Takes what the program wrote to stdout (0), stderr (1) or its assertions (2); throws if that exceeds the limit.
-  mutating func add(_ bytes: ArraySlice<UInt8>, to stream: Int, at time: Int64)
+  mutating func add(_ bytes: ArraySlice<UInt8>, to stream: Int, at time: RawInstant)
     throws(ProgramFailure)
   {
     guard stream != 0 || !isMuted else { return }
@@ -120,7 +121,7 @@ struct Streams {
     _ = read(ours.number, &bytes, capacity)
   }
 
-  private mutating func endLine(of stream: Int, at time: Int64) {
+  private mutating func endLine(of stream: Int, at time: RawInstant) {
     let text = String(decoding: partialLines[stream], as: UTF8.self)
     partialLines[stream].removeAll(keepingCapacity: true)
     switch stream {
@@ -136,7 +137,7 @@ struct Streams {
   }
 
   /// The lines since the last call; the last words of a program need no line break.
-  mutating func takeStep(at time: Int64, failure: ProgramFailure?) -> ProgramStep {
+  mutating func takeStep(at time: RawInstant, failure: ProgramFailure?) -> ProgramStep {
     if failure == .floodsOutput {
       (step.output, step.errors) = ([], step.errors.suffix(100))
     } else if failure != nil, !partialLines[1].isEmpty {

@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryPlatform
 
 /// A program under ptrace and seccomp: one thread runs at a time, from one trapped call to the next.
@@ -7,12 +8,12 @@ import OrreryPlatform
 /// is runnable. Time passes only by the cost of calls and between two calls of `run`.
 final class SupervisedProgram: ExternalProgram {
   /// A fault that is aimed at a mark strikes within a few nanoseconds.
-  private static let failpointTime: Int64 = 10
+  private static let failpointTime: Nanoseconds = Nanoseconds(10)
 
   let kernel: SimulatedKernel
   let tracer: Tracer
   private let watchdog: Watchdog
-  private var heldUntil: Int64 = .min
+  private var heldUntil: ProgramInstant = .distantPast
   private var isDead: Bool = false
 
   init(
@@ -32,9 +33,9 @@ final class SupervisedProgram: ExternalProgram {
 
   func feed(_ line: String) { kernel.streams.feed(line) }
 
-  func run(at now: Int64, wallClock: Int64) -> ProgramStep {
+  func run(at now: RawInstant, wallClock: RawInstant) -> ProgramStep {
     guard !isDead else { return ProgramStep() }
-    kernel.clock.catchUp(with: now, wallClock: wallClock)
+    kernel.clock.catchUp(with: ProgramInstant(now), wallClock: wallClock)
     if kernel.streams.flushInput() { kernel.scheduler.noteChange() }
     if let handOver = kernel.instruments.handOver, handOver.isDue {
       handOver.release(kernel)
@@ -42,10 +43,11 @@ final class SupervisedProgram: ExternalProgram {
     }
     kernel.debugger?.willRun(kernel, watchedBy: watchdog)
     let began: ContinuousClock.Instant = .now
-    let wake: Int64? = TimeStampTrap.sharing(runThreads)
+    let wake: ProgramInstant? = TimeStampTrap.sharing(runThreads)
     watchdog.pause()
     if kernel.failure == nil,
-      kernel.memory.isExceeded(by: kernel.table.processes, at: now, after: .now - began)
+      kernel.memory.isExceeded(
+        by: kernel.table.processes, at: ProgramInstant(now), after: .now - began)
     {
       if kernel.memory.isEstimate {
         kernel.host?.branch?.giveUp(because: "a node is close to its memory_mib")
@@ -58,8 +60,8 @@ final class SupervisedProgram: ExternalProgram {
     let verdict: ProgramFailure? = watchdog.verdict
     let failure: ProgramFailure? =
       verdict == .spins && tracer.hasStarvedOthers ? .starvesOthers : verdict ?? kernel.failure
-    var step: ProgramStep = kernel.streams.takeStep(at: kernel.clock.now, failure: failure)
-    if step.failure == nil { step.wake = wake }
+    var step: ProgramStep = kernel.streams.takeStep(at: kernel.clock.now.raw, failure: failure)
+    if step.failure == nil { step.wake = wake?.raw }
     if verdict != nil, let thread = watchdog.blamedThread {
       step.spinningPlace = step.spinningPlace.map { "\($0), in \(thread)" } ?? thread
     }
@@ -68,7 +70,7 @@ final class SupervisedProgram: ExternalProgram {
   }
 
   /// Runs until the program is quiescent or too far ahead of the world; returns when it goes on.
-  private func runThreads() -> Int64? {
+  private func runThreads() -> ProgramInstant? {
     let (clock, scheduler) = (kernel.clock, kernel.scheduler)
     while kernel.failure == nil {
       if !kernel.streams.step.failpoints.isEmpty {
@@ -78,15 +80,15 @@ final class SupervisedProgram: ExternalProgram {
       guard clock.now >= heldUntil else { return heldUntil }
       guard !clock.isFarAhead else { return clock.now }
       // A timer may end a wait, so the timers come first.
-      let timer: Int64 = kernel.ringTimers()
-      let deadline: Int64 = min(timer, scheduler.wakeThreads(at: clock.now))
+      let timer: ProgramInstant = kernel.ringTimers()
+      let deadline: ProgramInstant = min(timer, scheduler.wakeThreads(at: clock.now))
       if let thread = scheduler.nextThread() {
         guard tracer.takeTurn(of: thread) else { return clock.now }
       } else if kernel.streams.flushInput() {
         scheduler.noteChange()
       } else if !clock.pause(until: deadline, isComputing: isComputing) {
         kernel.noteDeadlocks()
-        return deadline == .max ? nil : deadline
+        return deadline == .never ? nil : deadline
       }
     }
     return nil

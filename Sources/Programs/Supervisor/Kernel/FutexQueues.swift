@@ -71,6 +71,9 @@ final class FutexQueues {
       if isSame { queue.append((waiter.ticket, thread)) }
     }
     if queue.count > 1 { queue.sort { $0.ticket < $1.ticket } }
+    assert(
+      zip(queue, queue.dropFirst()).allSatisfy { $0.ticket < $1.ticket },
+      "no two waiters have one ticket")
     return queue.map(\.thread)
   }
 
@@ -89,12 +92,14 @@ final class FutexQueues {
   }
 
   func wake(_ thread: TracedThread) {
+    assert(thread.wait.isOnFutex, "only a thread in a futex's queue is woken")
+    assert(thread.call != nil, "a thread in a futex's queue is held in its call")
     (thread.wait, thread.isRunnable) = (.nothing, true)
     thread.call?.result = 0
   }
 
   /// The kernel marks the robust locks of a thread that has ended, and cannot wake their waiters.
-  func wakeHeirs() {
+  func wakeWaitersOfDeadOwners() {
     for thread in table.threads {
       guard case .futex(let waiter) = thread.wait,
         thread.read(waiter.futex.word) == LockWord.hasWaiters | LockWord.ownerDied

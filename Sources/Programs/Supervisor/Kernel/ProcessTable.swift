@@ -8,6 +8,11 @@ import OrreryPlatform
 /// Virtual IDs lie beyond all real ones, and every call takes both kinds: libc keeps real thread IDs in
 /// memory, where the kernel needs them for robust futexes.
 final class ProcessTable {
+  /// The first virtual process ID is drawn among this many, so that nodes and restarts have different ones.
+  private static let firstIdentifierSpread: UInt64 = 1_000_000
+  /// How far the IDs of threads lie above those of processes; both then stay below the `pid_max` that nodes see.
+  private static let threadIdentifierGap: pid_t = 2_000_000
+
   /// The first process, which leads the process group of all.
   var group: pid_t
   /// False if they stop at every call instead; see `HandOver`.
@@ -28,8 +33,8 @@ final class ProcessTable {
     (self.group, self.hasFilter, self.hasProcessOne) = (group, hasFilter, hasProcessOne)
     processCount =
       TracedProcess.leastVirtualIdentifier
-      + pid_t(randomness.draw(.processIdentifier).below(1_000_000))
-    threadCount = processCount + 2_000_000
+      + pid_t(randomness.draw(.processIdentifier).below(Self.firstIdentifierSpread))
+    threadCount = processCount + Self.threadIdentifierGap
   }
 
   func thread(named identifier: pid_t) -> TracedThread? {
@@ -47,7 +52,7 @@ final class ProcessTable {
   /// Whether a timer or another thread could act without help from one thread, given time or input.
   func mayAct(besides thread: TracedThread) -> Bool {
     processes.contains {
-      !$0.hasEnded && ($0.timers.deadline != .max || $0.timers.countsProcessorTime)
+      !$0.hasEnded && ($0.timers.deadline != .never || $0.timers.countsProcessorTime)
     }
       || threads.contains { other in
         let awaitsInput: Bool =
@@ -91,6 +96,7 @@ final class ProcessTable {
 
   /// Adds a process; returns its thread.
   func addProcess(_ identifier: pid_t, parent: TracedProcess?) -> TracedThread {
+    assert(parent == nil || births > 0, "the first process has no parent")
     processCount += 1
     let process = TracedProcess(
       identifier, virtual: hasProcessOne && births == 0 ? 1 : processCount, parent: parent,
@@ -133,15 +139,18 @@ final class ProcessTable {
   private func add(_ thread: TracedThread, as number: Int? = nil) -> TracedThread {
     if number == nil { births += 1 }
     thread.number = number ?? births
+    assert((1...births).contains(thread.number), "threads are numbered in the order of birth")
+    assert(
+      !threads.contains { $0.number == thread.number }, "no two living threads have one number")
     threads.append(thread)
     return thread
   }
 
   /// Removes the thread with a real ID, if there is one.
   func removeThread(_ identifier: pid_t) -> TracedThread? {
-    guard let place = threads.firstIndex(where: { $0.identifier == identifier }) else { return nil }
-    threads[place].end()
-    return threads.remove(at: place)
+    guard let index = threads.firstIndex(where: { $0.identifier == identifier }) else { return nil }
+    threads[index].end()
+    return threads.remove(at: index)
   }
 
   /// Whether a process lives, or its parent has yet to reap it.
@@ -174,6 +183,7 @@ final class ProcessTable {
   ///
   /// Process 1 adopts the others only in the table, since a real subreaper could not be restored from a snapshot.
   func rehome(childrenOf process: TracedProcess) -> TracedProcess? {
+    assert(process.hasEnded, "only the children of an ended process are orphans")
     var adopter: TracedProcess?
     for child in processes where child.parent === process {
       let parent: pid_t? = ProcessFile("status", of: child.identifier).identifier(named: "PPid")

@@ -9,21 +9,23 @@ import OrreryPlatform
 struct IntervalTimer {
   let clock: VirtualClock.Kind
   /// The first expiry that has not been counted.
-  var deadline: Int64?
-  var interval: Int64 = 0
+  var deadline: ProgramInstant?
+  var interval: Nanoseconds = .zero
 
   /// Counts the expiries up to an instant.
-  mutating func takeExpiries(until now: Int64) -> Int64 {
+  mutating func takeExpiries(until now: ProgramInstant) -> Int64 {
+    assert(interval >= .zero, "the handlers clamp the times that a program passes")
     guard let first = deadline, first <= now else { return 0 }
-    let count: Int64 = interval == 0 ? 1 : (now - first) / interval + 1
-    deadline = interval == 0 ? nil : first + count * interval
+    let count: Int64 = interval == .zero ? 1 : (now - first).count / interval.count + 1
+    deadline = interval == .zero ? nil : first + interval * count
+    assert(deadline ?? .never > now, "every expiry so far has been counted")
     return count
   }
 
-  func setting(at now: Int64) -> TimerSetting<TimeSpec> {
+  func setting(at now: ProgramInstant) -> TimerSetting<TimeSpec> {
     var ahead: IntervalTimer = self
     _ = ahead.takeExpiries(until: now)
-    return TimerSetting(interval: interval, value: (ahead.deadline ?? now) - now)
+    return TimerSetting(interval: interval.count, value: ((ahead.deadline ?? now) - now).count)
   }
 }
 
@@ -40,23 +42,25 @@ struct ProcessTimers {
     fileprivate(set) var overrun: Int32 = 0
 
     /// When it sends its signal next, or `Int64.max`.
-    fileprivate var deadline: Int64 { isQueued || signal == nil ? .max : timer.deadline ?? .max }
+    fileprivate var deadline: ProgramInstant {
+      isQueued || signal == nil ? .never : timer.deadline ?? .never
+    }
   }
 
   /// When `alarm` or `setitimer` sends SIGALRM next, and the interval after that.
-  private(set) var alarm: (deadline: Int64, interval: Int64)?
+  private(set) var alarm: (deadline: ProgramInstant, interval: Nanoseconds)?
   /// `ITIMER_VIRTUAL` and `ITIMER_PROF` by their signals, with deadlines in the time that `spent` counts.
   private var processorTimers: SortedMap<Int32, IntervalTimer> = SortedMap()
   /// The processor time of this process while it has had such timers, and that of the node at the last look.
-  private var spent: (own: Int64, node: Int64) = (0, 0)
+  private var spent: (own: RawDuration, node: RawDuration) = (0, 0)
   /// The ID of the next timer.
   private(set) var count: Int32 = 0
   private var timers: SortedMap<Int32, SignalTimer> = SortedMap()
 
   /// When the next signal is due, or `Int64.max`.
-  var deadline: Int64 {
-    guard !timers.isEmpty else { return alarm?.deadline ?? .max }
-    return timers.values.reduce(alarm?.deadline ?? .max) { min($0, $1.deadline) }
+  var deadline: ProgramInstant {
+    guard !timers.isEmpty else { return alarm?.deadline ?? .never }
+    return timers.values.reduce(alarm?.deadline ?? .never) { min($0, $1.deadline) }
   }
 
   var countsProcessorTime: Bool { !processorTimers.isEmpty }
@@ -67,6 +71,7 @@ struct ProcessTimers {
   }
 
   mutating func add(_ timer: SignalTimer) {
+    assert(timers[count] == nil, "the IDs of timers are never used again")
     timers[count] = timer
     count += 1
   }
@@ -75,44 +80,47 @@ struct ProcessTimers {
   mutating func forgetImage() { timers.removeAll() }
 
   /// A span of zero cancels the alarm.
-  mutating func setAlarm(after span: Int64, interval: Int64, by clock: VirtualClock) {
-    alarm = span == 0 ? nil : clock.deadline(after: span).map { ($0, interval) }
+  mutating func setAlarm(after span: Nanoseconds, interval: Nanoseconds, by clock: VirtualClock) {
+    assert(span >= .zero && interval >= .zero, "the handlers clamp the times that a program passes")
+    alarm = span == .zero ? nil : clock.deadline(after: span).map { ($0, interval) }
   }
 
   /// Whether the alarm is due; it is then set again, or ends.
   mutating func takeAlarm(by clock: VirtualClock) -> Bool {
     guard let (deadline, interval) = alarm, deadline <= clock.now else { return false }
     // Periods count from the deadline, so that the cost of calls causes no drift.
-    let late: Int64 = interval == 0 ? 0 : (clock.now - deadline) % interval
-    setAlarm(after: interval - late, interval: interval, by: clock)
+    let late: RawDuration = interval == .zero ? 0 : (clock.now - deadline).count % interval.count
+    setAlarm(after: interval - Nanoseconds(late), interval: interval, by: clock)
     return true
   }
 
   /// The setting of the timer on processor time that sends a signal.
   func processorTimer(sending signal: Int32) -> TimerSetting<TimeValue> {
     let timer: IntervalTimer? = processorTimers[signal]
-    let left: Int64 = timer?.deadline.map { max(TimeValue.unit, $0 - spent.own) } ?? 0
-    return TimerSetting(interval: timer?.interval ?? 0, value: left)
+    let left: RawDuration = timer?.deadline.map { max(TimeValue.unit, $0.raw - spent.own) } ?? 0
+    return TimerSetting(interval: timer?.interval.count ?? 0, value: left)
   }
 
   /// A span of zero cancels it.
   mutating func setProcessorTimer(
-    sending signal: Int32, after span: Int64, interval: Int64, by clock: VirtualClock
+    sending signal: Int32, after span: Nanoseconds, interval: Nanoseconds, by clock: VirtualClock
   ) {
     spent.node = clock.reading(of: .processor)
     let timer = IntervalTimer(
-      clock: .processor, deadline: spent.own + min(span, 1 << 60), interval: min(interval, 1 << 60))
-    processorTimers[signal] = span == 0 ? nil : timer
+      clock: .processor, deadline: ProgramInstant(spent.own) + min(span, .endless),
+      interval: min(interval, .endless))
+    processorTimers[signal] = span == .zero ? nil : timer
   }
 
   /// The signals of the timers on processor time that are due.
   mutating func takeProcessorSignals(by clock: VirtualClock, isRunning: Bool) -> [Int32] {
-    let node: Int64 = clock.reading(of: .processor)
+    let node: RawDuration = clock.reading(of: .processor)
+    assert(node >= spent.node, "processor time never runs backwards")
     spent = (spent.own + (isRunning ? node - spent.node : 0), node)
     var due: [Int32] = []
     for (signal, setting) in processorTimers {
       var timer: IntervalTimer = setting
-      guard timer.takeExpiries(until: spent.own) > 0 else { continue }
+      guard timer.takeExpiries(until: ProgramInstant(spent.own)) > 0 else { continue }
       processorTimers[signal] = timer.deadline == nil ? nil : timer
       due.append(signal)
     }
@@ -120,7 +128,7 @@ struct ProcessTimers {
   }
 
   /// The signals of the timers that are due, each with its thread; they count as pending from now on.
-  mutating func takeSignals(until now: Int64) -> [(signal: SignalInfo, thread: pid_t?)] {
+  mutating func takeSignals(until now: ProgramInstant) -> [(signal: SignalInfo, thread: pid_t?)] {
     var due: [(signal: SignalInfo, thread: pid_t?)] = []
     guard !timers.isEmpty else { return due }
     for (identifier, entry) in timers where entry.deadline <= now {
@@ -131,7 +139,7 @@ struct ProcessTimers {
   }
 
   /// Notes that the signal of a timer has been taken; returns how many more expiries it stands for.
-  mutating func takeOverrun(of identifier: Int32, at now: Int64) -> Int32 {
+  mutating func takeOverrun(of identifier: Int32, at now: ProgramInstant) -> Int32 {
     guard var entry = timers[identifier] else { return 0 }
     entry.overrun = Int32(clamping: max(0, entry.timer.takeExpiries(until: now) - 1))
     entry.isQueued = false
@@ -140,7 +148,7 @@ struct ProcessTimers {
   }
 
   /// The same where only the signal's number is known: it may have been that of any timer with that number.
-  mutating func takeOverruns(ofSignal signal: Int32, at now: Int64) {
+  mutating func takeOverruns(ofSignal signal: Int32, at now: ProgramInstant) {
     for (identifier, entry) in timers where entry.isQueued && entry.signal?.signal == signal {
       _ = takeOverrun(of: identifier, at: now)
     }

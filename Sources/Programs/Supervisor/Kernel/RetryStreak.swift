@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryPlatform
 import OrreryTCP
 
@@ -10,30 +11,36 @@ struct RetryStreak {
   private static let errors: [Int32] = [
     ECONNREFUSED, ENETUNREACH, EHOSTUNREACH, EADDRINUSE, ENOSPC, EIO, EMFILE,
   ]
+  /// This many failures in a row cost nothing, so that a burst of failures with a finite cause is not slowed down.
   private static let freeFailures: Int64 = 500
   /// By how much each further failure costs more than the last.
-  private static let growth: Int64 = 2_000
-  private static let longestGap: Int64 = 5_000_000
+  private static let growth: Nanoseconds = .microseconds(2)
+  /// A longer time without a failure ends the streak: the program then pauses between its attempts by itself.
+  private static let longestGap: Nanoseconds = .milliseconds(5)
+  /// How many failures are forgiven each time that a failing thread sleeps until its timeout.
+  private static let failuresPerPause: Int64 = 20
+  /// The node's `AttemptLog` counts it as slowed down for this many times the cost of its last failure.
+  fileprivate static let slowdownFactor: Int64 = 3
 
   private var failures: Int64 = 0
-  private var end: Int64 = 0
+  private var end: ProgramInstant = .start
 
   static func counts(_ error: Int) -> Bool { errors.contains { $0 == error } }
 
   /// Returns what the failure costs.
-  mutating func noteFailure(at now: Int64) -> Int64 {
+  mutating func noteFailure(at now: ProgramInstant) -> Nanoseconds {
     failures = now > end ? 1 : failures + 1
-    let cost: Int64 = min(
-      max(0, failures - Self.freeFailures) * Self.growth, ThreadLoad.highestCost)
+    let cost: Nanoseconds = min(
+      Self.growth * max(0, failures - Self.freeFailures), ThreadLoad.highestCost)
     end = now + Self.longestGap
     return cost
   }
 
   /// Time that the loop is charged is no gap between its failures.
-  mutating func extend(by time: Int64) { end += time }
+  mutating func extend(by time: Nanoseconds) { end = end + time }
 
   /// Many tasks of one thread that each pause between their attempts are no such loop.
-  mutating func notePause() { failures = max(0, failures - 20) }
+  mutating func notePause() { failures = max(0, failures - Self.failuresPerPause) }
 }
 
 extension SimulatedKernel {
@@ -41,9 +48,11 @@ extension SimulatedKernel {
   func noteFailure(of thread: TracedThread) {
     guard !clock.isStopped else { return }
     thread.load.hasFailed = true
-    let cost: Int64 = retries.noteFailure(at: clock.now)
+    let cost: Nanoseconds = retries.noteFailure(at: clock.now)
     thread.load.owe(cost)
-    if cost > 0 { host?.stack.attempts.slowedUntil = clock.now + 3 * cost }
+    if cost > .zero {
+      host?.stack.attempts.slowedUntil = (clock.now + cost * RetryStreak.slowdownFactor).raw
+    }
   }
 }
 #endif

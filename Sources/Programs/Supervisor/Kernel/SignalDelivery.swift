@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -10,7 +11,7 @@ struct SignalDelivery {
   typealias Origin = (code: Int32, sender: pid_t)
 
   /// What it remembers about one process.
-  struct Memory {
+  struct ProcessState {
     fileprivate(set) var hasHadSignal: Bool = false
     /// Of the latest signal of each number that we have sent for the program.
     fileprivate var origins: [Int32: Origin] = [:]

@@ -90,8 +90,8 @@ final class SimulatedKernel {
   }
 
   /// Lets the timers expire that are due; returns the next deadline, or `Int64.max`.
-  func ringTimers() -> Int64 {
-    var earliest: Int64 = .max
+  func ringTimers() -> ProgramInstant {
+    var earliest: ProgramInstant = .never
     terminals.sendSignals(by: signals)
     for process in table.processes where !process.hasEnded {
       if process.timers.countsProcessorTime { signals.ringProcessorTimers(of: process) }
@@ -106,12 +106,12 @@ final class SimulatedKernel {
     return earliest
   }
 
-  private func ringTimerFiles(of process: TracedProcess) -> Int64 {
-    var earliest: Int64 = .max
+  private func ringTimerFiles(of process: TracedProcess) -> ProgramInstant {
+    var earliest: ProgramInstant = .never
     for case let file as TimerFile in process.files.all.values
     where !file.placeholder.isReadable {
       guard let deadline = file.timer.deadline, deadline <= clock.now else {
-        earliest = min(earliest, file.timer.deadline ?? .max)
+        earliest = min(earliest, file.timer.deadline ?? .never)
         continue
       }
       file.placeholder.raise()

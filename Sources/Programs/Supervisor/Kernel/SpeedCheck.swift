@@ -1,10 +1,13 @@
 #if os(Linux)
+import Determinism
+
 /// Lets a thread finish the speed check that .NET makes when it first asks for its processor.
 ///
 /// .NET times a loop of `getcpu`, and then a loop without calls, which it doubles until it takes a microsecond.
 /// Computing takes no virtual time, so the second would grow to billions of laps unless the readings around it cost.
 struct SpeedCheck {
-  private static let readingCost: Int64 = 2_000
+  /// What a reading of the clock costs during the check: more than the microsecond that .NET waits for.
+  private static let readingCost: Nanoseconds = .microseconds(2)
   /// The length of the first loop.
   private static let leastCalls: Int = 16
   /// One ends the first loop, and two enclose the second.
@@ -17,12 +20,12 @@ struct SpeedCheck {
   var isActive: Bool { readingsLeft > 0 }
 
   /// Counts a trapped call, and returns the time that it takes beyond its usual cost.
-  mutating func noteCall(isGetCPU: Bool, isPolling: Bool) -> Int64 {
+  mutating func noteCall(isGetCPU: Bool, isPolling: Bool) -> Nanoseconds {
     calls = isGetCPU ? calls + 1 : 0
     if calls >= Self.leastCalls { readingsLeft = Self.slowReadings }
-    guard isActive, !isGetCPU else { return 0 }
+    guard isActive, !isGetCPU else { return .zero }
     readingsLeft = isPolling ? readingsLeft - 1 : 0
-    return isPolling ? Self.readingCost : 0
+    return isPolling ? Self.readingCost : .zero
   }
 }
 #endif

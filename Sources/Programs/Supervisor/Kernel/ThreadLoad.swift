@@ -1,25 +1,45 @@
 #if os(Linux)
+import Determinism
+
 /// What a thread has done since it last rested, and the virtual time that it owes for that.
 ///
 /// Computing is free, so time would stand still for a thread that never waits. Counts cannot tell such a thread from
 /// one with a long but finite job, so the costs start late and grow slowly unless there is a further sign.
 struct ThreadLoad {
   /// The most that one call costs, on average.
-  static let highestCost: Int64 = 10_000_000
+  static let highestCost: Nanoseconds = .milliseconds(10)
   /// After so many calls, each costs a nanosecond more than the last.
   private static let freeCalls: Int64 = 10_000
   /// The most for a thread that keeps reading or writing, as in a recovery or a bulk load.
-  private static let highestCostWithData: Int64 = 20_000
+  private static let highestCostWithData: Nanoseconds = .microseconds(20)
   /// A wait at a futex of this length is longer than a turn at an interpreter's lock.
-  private static let leastRest: Int64 = 20_000_000
+  private static let leastRest: Nanoseconds = .milliseconds(20)
   /// A thread that sends data is probably serving somebody, so its costs grow this many times more slowly.
   private static let discountForSending: Int64 = 16
+  /// Starting a process counts as this many calls, or a shell's loop would seem idle while its children do the work.
   private static let callsPerProcess: Int = 30
-  private static let (freePolls, pollCost): (Int64, Int64) = (2_000, 100_000)
-  private static let (freeReadings, highestReadingCost): (Int64, Int64) = (1_000, 300_000)
+  /// After this many yields or readings of the clock without output or rest, a thread is taken to be busy-waiting.
+  private static let freePolls: Int64 = 2_000
+  /// The least that each poll of a busy-waiting thread costs, so that a second's wait takes 10,000 polls at most.
+  private static let pollCost: Nanoseconds = .microseconds(100)
+  /// After this many readings of the clock, the `ComputeProbe` looks whether the thread computes between them.
+  private static let freeReadings: Int64 = 1_000
+  /// By how much each further reading of a computing thread costs more than the last.
+  private static let readingCostGrowth: Nanoseconds = Nanoseconds(100)
+  /// The most that one reading costs, which stands for the work on one record of a backlog.
+  private static let highestReadingCost: Nanoseconds = .microseconds(300)
+  /// A thread that computes heavily between its readings owes this many times their cost on top.
   private static let heavyFactor: Int64 = 5
+  /// After this many calls without a read or write, `highestCostWithData` no longer protects a thread.
+  private static let mostCallsWithoutData: Int64 = 64
+  /// After this many reads, writes and polls in a row, the thread's readings in the vDSO are counted too.
+  private static let leastSteadyCalls: Int64 = 500
+  /// What a short wait at a futex, which is no rest, takes off the counts of calls.
+  private static let callsForgivenPerWait: Int64 = 100
+  /// What a short wait at a futex takes off the counts of polls, readings and calls without data.
+  private static let pollsForgivenPerWait: Int64 = 8
   /// A smaller debt is not worth a switch of threads.
-  private static let leastPayment: Int64 = 50_000
+  private static let leastPayment: Nanoseconds = .microseconds(50)
 
   /// Whether the thread computes between its readings of the clock.
   var probe: ComputeProbe = ComputeProbe()
@@ -31,7 +51,7 @@ struct ThreadLoad {
   /// The descriptor of the last connection that it found broken.
   var brokenConnection: Int?
   /// The time that it has been charged since it last waited, or was shown to Go's monitor.
-  var unseenTime: Int64 = 0
+  var unseenTime: Nanoseconds = .zero
   /// How often in a row it ran no goroutine then.
   var vainSearches: Int = 0
   private var calls: Int64 = 0
@@ -42,17 +62,17 @@ struct ThreadLoad {
   private var readings: Int64 = 0
   /// Since its last call that neither moved data nor polled; a consumer's loop has none, unlike a runtime's start.
   private var steady: (calls: Int64, readings: Int64) = (0, 0)
-  private var waitStart: Int64 = 0
-  private var debt: Int64 = 0
+  private var waitStart: ProgramInstant = .start
+  private var debt: Nanoseconds = .zero
   private var pauses: VirtualClock.Pauses = VirtualClock.Pauses()
 
   /// Whether readings in the vDSO must trap in the end, although other calls come between them.
-  var countsFastReadings: Bool { isWithoutData || steady.calls > 500 }
+  var countsFastReadings: Bool { isWithoutData || steady.calls > Self.leastSteadyCalls }
 
   /// Whether no reading may be answered in the vDSO.
   var trapsEachReading: Bool { probe.isActive || speedCheck.isActive }
 
-  private var isWithoutData: Bool { callsSinceData > 64 }
+  private var isWithoutData: Bool { callsSinceData > Self.mostCallsWithoutData }
 
   /// Counts a call; a poll stands for one reading of the clock or more.
   mutating func noteCall(readings count: Int64 = 0, isTransfer: Bool = false) {
@@ -62,23 +82,24 @@ struct ThreadLoad {
     calls += 1
     callsSinceSend += 1
     callsSinceData += 1
-    var cost: Int64 = max(callsSinceSend, calls / Self.discountForSending) - Self.freeCalls
+    let chargedCalls: Int64 = max(callsSinceSend, calls / Self.discountForSending) - Self.freeCalls
+    var cost: Nanoseconds = Nanoseconds(chargedCalls)
     if !isWithoutData { cost = min(cost, Self.highestCostWithData) }
     if count > 0 { cost = max(cost, notePoll(readings: count)) }
     owe(cost)
   }
 
-  private mutating func notePoll(readings count: Int64) -> Int64 {
+  private mutating func notePoll(readings count: Int64) -> Nanoseconds {
     polls += 1
     readings += count
-    let least: Int64 = polls > Self.freePolls ? Self.pollCost : 0
+    let least: Nanoseconds = polls > Self.freePolls ? Self.pollCost : .zero
     guard max(readings, steady.readings) > Self.freeReadings else { return least }
     probe.note(readings: count)
-    let cost = { (total: Int64) -> Int64 in
-      count * min(100 * (total - Self.freeReadings), Self.highestReadingCost)
+    let cost = { (total: Int64) -> Nanoseconds in
+      min(Self.readingCostGrowth * (total - Self.freeReadings), Self.highestReadingCost) * count
     }
     // For a batch of readings this may exceed the most that a call costs.
-    if probe.isHeavy { debt += Self.heavyFactor * cost(max(readings, steady.readings)) }
+    if probe.isHeavy { debt = debt + cost(max(readings, steady.readings)) * Self.heavyFactor }
     return probe.isComputing ? max(least, cost(readings)) : least
   }
 
@@ -88,16 +109,17 @@ struct ThreadLoad {
 
   mutating func noteLogging() { (movesData, polls) = (false, 0) }
 
-  mutating func owe(_ cost: Int64) { debt += min(max(cost, 0), Self.highestCost) }
+  mutating func owe(_ cost: Nanoseconds) { debt = debt + min(max(cost, .zero), Self.highestCost) }
 
   /// Nil while it owes little.
-  mutating func takeDebt() -> Int64? {
+  mutating func takeDebt() -> Nanoseconds? {
+    assert(debt >= .zero, "a thread is never owed time")
     guard debt >= Self.leastPayment else { return nil }
-    defer { debt = 0 }
+    defer { debt = .zero }
     return debt
   }
 
-  mutating func beginWait(after pauses: VirtualClock.Pauses, at now: Int64) {
+  mutating func beginWait(after pauses: VirtualClock.Pauses, at now: ProgramInstant) {
     self.pauses = pauses
     waitStart = now
   }
@@ -105,14 +127,16 @@ struct ThreadLoad {
   /// A wait is a rest only if nothing could run meanwhile: two threads that wake each other stay busy.
   ///
   /// Busy threads also take turns at an interpreter's lock, so a futex forgives little while another thread is busy.
-  mutating func endWait(after later: VirtualClock.Pauses, at now: Int64, isAtFutex: Bool) {
+  mutating func endWait(after later: VirtualClock.Pauses, at now: ProgramInstant, isAtFutex: Bool) {
     guard later.all != pauses.all else { return }
     let isRest: Bool = later.idle != pauses.idle || !isAtFutex || now - waitStart >= Self.leastRest
     if isRest { steady = (0, 0) }
     let forgive = { (count: Int64, amount: Int64) -> Int64 in isRest ? 0 : max(0, count - amount) }
-    (calls, callsSinceSend) = (forgive(calls, 100), forgive(callsSinceSend, 100))
-    (polls, readings) = (forgive(polls, 8), forgive(readings, 8))
-    callsSinceData = forgive(callsSinceData, 8)
+    calls = forgive(calls, Self.callsForgivenPerWait)
+    callsSinceSend = forgive(callsSinceSend, Self.callsForgivenPerWait)
+    polls = forgive(polls, Self.pollsForgivenPerWait)
+    readings = forgive(readings, Self.pollsForgivenPerWait)
+    callsSinceData = forgive(callsSinceData, Self.pollsForgivenPerWait)
   }
 }
 #endif

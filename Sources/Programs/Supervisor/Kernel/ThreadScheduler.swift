@@ -28,11 +28,12 @@ final class ThreadScheduler {
   func forgetCurrent() { current = nil }
 
   /// Makes runnable the threads whose waits may be over; returns the earliest deadline that is left.
-  func wakeThreads(at now: Int64) -> Int64 {
-    var earliest: Int64 = .max
+  func wakeThreads(at now: ProgramInstant) -> ProgramInstant {
+    assert(runnable.isEmpty, "nextThread follows each call")
+    var earliest: ProgramInstant = .never
     for thread in table.threads {
       if !thread.isRunnable {
-        let deadline: Int64 = thread.preemption.deadline ?? thread.call?.deadline ?? .max
+        let deadline: ProgramInstant = thread.preemption.deadline ?? thread.call?.deadline ?? .never
         guard deadline <= now || hasChanged && thread.wait == .change else {
           if deadline < earliest { earliest = deadline }
           continue
@@ -42,11 +43,13 @@ final class ThreadScheduler {
       runnable.append(thread)
     }
     hasChanged = false
+    assert(earliest > now, "every thread whose deadline has come is runnable")
     return earliest
   }
 
   /// Nil if the program is quiescent; call it right after `wakeThreads`.
   func nextThread() -> TracedThread? {
+    assert(runnable.allSatisfy(\.isRunnable), "no thread has been held since wakeThreads")
     defer { runnable.removeAll(keepingCapacity: true) }
     guard runnable.count > 1 else {
       current = runnable.first

@@ -26,30 +26,38 @@ final class VirtualClock {
   }
 
   /// What the wall clock shows when a run starts.
-  let epoch: Int64
+  let epoch: RawInstant
   /// What the monotonic clock shows then; some runtimes take zero for "unset".
-  private static let uptime: Int64 = 1_000_000_000_000
-  private static let callCost: Int64 = 200
+  private static let uptime: Nanoseconds = .seconds(1_000)
+  /// The virtual time that every trapped call takes, so that a loop which waits for the clock comes to an end.
+  private static let callCost: Nanoseconds = Nanoseconds(200)
+  /// How many polls are free after the clock is stopped; a program that makes more must be waiting for the clock.
   private static let pollsWhileStopped: Int = 50_000
   /// After so many empty polls in a row, the next one waits for input or for `dozingTime`.
   private static let mostEmptyPolls: Int = 20
-  static let dozingTime: Int64 = 5_000_000
-  /// How far a program may compute ahead of the world, and how far it may sleep ahead of it.
-  private static let computingLead: Int64 = 1_000_000
-  private static let sleepingLead: Int64 = 200_000
+  /// How long a busy-polling thread is put to sleep; longer saves more calls, but makes its timers later.
+  static let dozingTime: Nanoseconds = .milliseconds(5)
+  /// How far a computing program may get ahead of the simulation's time before it has to let that catch up.
+  ///
+  /// A larger lead saves events of the simulation, but the program sees its input later by up to as much.
+  private static let computingLead: Nanoseconds = .milliseconds(1)
+  /// A sleep that ends within this lead over the simulation's time is skipped at once, without an event.
+  private static let sleepingLead: Nanoseconds = .microseconds(200)
   /// How far it may be ahead when it writes a message: less than any default latency, so that no message
   /// arrives before the time at which its sender's clock says that it was sent.
-  private static let sendingLead: Int64 = 50_000
+  private static let sendingLead: Nanoseconds = .microseconds(50)
 
-  private(set) var now: Int64 = 0
+  /// The program's current time, which is never behind that of the simulation.
+  private(set) var now: ProgramInstant = .start
   /// Whether calls cost nothing; waits still take their time.
   var isStopped: Bool = false { didSet { freePolls = isStopped ? Self.pollsWhileStopped : 0 } }
   /// A loop that waits for the clock must end even while that is stopped.
   private var freePolls: Int = 0
   private let randomness: ProgramRandomness
-  private var world: Int64 = 0
-  private var wallOffset: Int64 = 0
-  private var processorTime: Int64 = 0
+  /// The simulation's time when it last let the program run.
+  private var world: ProgramInstant = .start
+  private var wallOffset: Nanoseconds = .zero
+  private var processorTime: Nanoseconds = .zero
   private(set) var pauses: Pauses = Pauses()
   /// Counts what shows that the program is not frozen: its pauses, its output and its trapped readings.
   private(set) var signsOfLife: Int = 0
@@ -58,20 +66,24 @@ final class VirtualClock {
   /// The descriptors that those have tried.
   private var emptyFiles: Set<Int32> = []
 
-  init(randomness: ProgramRandomness, epoch: Int64) {
+  init(randomness: ProgramRandomness, epoch: RawInstant) {
     (self.randomness, self.epoch) = (randomness, epoch)
   }
 
   var isFarAhead: Bool { now - world > Self.computingLead }
   var maySend: Bool { now - world <= Self.sendingLead }
 
-  func catchUp(with world: Int64, wallClock: Int64) {
-    (self.world, now, wallOffset) = (world, max(now, world), wallClock - world)
+  /// Moves on to the simulation's time, at which the node's wall clock shows `wallClock` after the `epoch`.
+  func catchUp(with world: ProgramInstant, wallClock: RawInstant) {
+    self.world = world
+    now = max(now, world)
+    wallOffset = Nanoseconds(wallClock - world.raw)
   }
 
   /// Charges what every call costs; false if the clock is stopped.
   @discardableResult
   func charge(isPolling: Bool) -> Bool {
+    assert(freePolls == 0 || isStopped, "calls are free only while the clock is stopped")
     if isPolling { signsOfLife += 1 }
     guard freePolls == 0 else {
       freePolls -= isPolling ? 1 : 0
@@ -82,21 +94,27 @@ final class VirtualClock {
   }
 
   /// Lets time pass within a turn.
-  func spend(_ time: Int64) {
-    now += time
-    processorTime += time
+  func spend(_ time: Nanoseconds) {
+    assert(time >= .zero, "virtual time never runs backwards")
+    now = now + time
+    processorTime = processorTime + time
   }
 
   /// Counts a time slice as processor time.
-  func noteComputing(for slice: Int64) { processorTime += slice }
+  func noteComputing(for slice: Nanoseconds) {
+    assert(slice > .zero, "a time slice takes time")
+    processorTime = processorTime + slice
+  }
 
   /// With a fixed cost, a loop that waits for a tick between two of its readings could miss every tick.
-  func varying(_ cost: Int64) -> Int64 {
-    cost / 2 + Int64(randomness.draw(.callCost).below(UInt64(cost)))
+  func varying(_ cost: Nanoseconds) -> Nanoseconds {
+    assert(cost > .zero, "only a debt is varied")
+    let extra: UInt64 = randomness.draw(.callCost).below(UInt64(cost.count))
+    return cost / 2 + Nanoseconds(Int64(extra))
   }
 
   /// Notes that no thread can run until a deadline; goes there at once if it is near, which spares the world an event.
-  func pause(until deadline: Int64, isComputing: Bool) -> Bool {
+  func pause(until deadline: ProgramInstant, isComputing: Bool) -> Bool {
     pauses.all += 1
     signsOfLife += 1
     guard deadline <= world + (isComputing ? Self.computingLead : Self.sleepingLead) else {
@@ -115,23 +133,25 @@ final class VirtualClock {
   /// Counts a poll that has found nothing; returns how long it waits, nil for ever.
   ///
   /// The first try of a descriptor never waits: a program that tries each of its connections once is not busy.
-  func noteEmptyPoll(timeout: Int64?, of file: Int32?) -> Int64? {
+  func noteEmptyPoll(timeout: Nanoseconds?, of file: Int32?) -> Nanoseconds? {
     if emptyPolls == 0 { emptyFiles.removeAll(keepingCapacity: true) }
-    emptyPolls = timeout == 0 ? emptyPolls + 1 : 0
+    emptyPolls = timeout == .zero ? emptyPolls + 1 : 0
     if let file, emptyFiles.insert(file).inserted { return timeout }
     return emptyPolls > Self.mostEmptyPolls ? Self.dozingTime : timeout
   }
 
   /// Nanoseconds on one of the clocks.
-  func reading(of kind: Kind) -> Int64 {
+  func reading(of kind: Kind) -> RawInstant {
     switch kind {
-    case .monotonic: Self.uptime + now
-    case .wall: epoch + now + wallOffset
-    case .processor: processorTime
+    case .monotonic: (now + Self.uptime).raw
+    case .wall: epoch + now.raw + wallOffset.count
+    case .processor: processorTime.count
     }
   }
 
   /// The instant that lies a span ahead; nil for a span so long that it means "never".
-  func deadline(after span: Int64) -> Int64? { span < 1 << 60 ? now + max(0, span) : nil }
+  func deadline(after span: Nanoseconds) -> ProgramInstant? {
+    span < .endless ? now + max(.zero, span) : nil
+  }
 }
 #endif

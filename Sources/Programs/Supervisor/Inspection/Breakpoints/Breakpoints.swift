@@ -19,7 +19,7 @@ struct Breakpoints {
     guard let host = kernel.host, !launch.isSetup else { return nil }
     let isDriver: Bool = launch.server?.1 == true
     (self.kernel, failpoints) = (kernel, host.failpoints)
-    let isSteady: Bool = host.plan.breakpoints.steadyNodes.contains(host.place)
+    let isSteady: Bool = host.plan.breakpoints.steadyNodes.contains(host.nodeIndex)
     watch = kernel.stalls.flatMap {
       host.plan.breakpoints.preempts && !isSteady ? SiteWatch(of: kernel, granting: $0) : nil
     }
@@ -72,8 +72,8 @@ struct Breakpoints {
   func hit(by thread: TracedThread, reaper: Reaper) -> Preemptor.Outcome? {
     thread.transferRegisters(.getRegisters)
     let (process, address) = (thread.process, thread.registers.breakpointAddress)
-    guard let place = process.code.firstIndex(where: { $0.addresses.contains(address) }),
-      let function = process.code[place].instruction(at: address)
+    guard let index = process.code.firstIndex(where: { $0.addresses.contains(address) }),
+      let function = process.code[index].instruction(at: address)
     else {
       noteOwnTrap(of: thread)
       return nil
@@ -84,12 +84,12 @@ struct Breakpoints {
     guard !thread.awaitsInterruption else { return .goesOn }
     // A stall must come before the instruction, which may take a lock; but a mark must count an entry once.
     var isSite: Bool = false
-    switch watch?.hit(at: function.offset, inFile: place, by: thread) {
+    switch watch?.hit(at: function.offset, inFile: index, by: thread) {
     case .isHeld(let outcome): return outcome
     case .passes(let keepsBreakpoint): isSite = keepsBreakpoint
     case nil: break
     }
-    let code: LoadedCode = process.code[place]
+    let code: LoadedCode = process.code[index]
     coverage?.reach(function, of: code.table)
     let (hits, stays) = failpoints.enter(
       function, of: code.table, withRare: countsRareFunctions(of: thread))

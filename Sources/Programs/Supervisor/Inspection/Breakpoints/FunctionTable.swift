@@ -15,6 +15,8 @@ final class FunctionTable: Sendable {
     libffi libgcc libjava libjemalloc libjimage libjli libjvm libm libnet libnio libnode libperl libpthread \
     libpython libresolv librt libruby libssl libstdc libz libzip libasan liblsan libtsan libubsan
     """.split(separator: " "))
+  /// A stripped program with more dynamic symbols than this exports its own functions, and not only a few.
+  private static let mostSymbolsOfStripped: Int = 200
   private static let known: Mutex<[FileIdentity: FunctionTable]> = Mutex([:])
   /// A program that is copied to each node is another file in each run.
   private static let distinct: Mutex<[String: FunctionTable]> = Mutex([:])
@@ -81,7 +83,7 @@ final class FunctionTable: Sendable {
       debug.flatMap { CodeFile.reading($0) { $0.symbols(placedIn: file) } } ?? file.symbols
     let isOwn: Bool =
       debug != nil || file.sectionAddress(named: ".symtab") != nil
-      || isProgram && symbols.count > 200
+      || isProgram && symbols.count > mostSymbolsOfStripped
     return symbols.map { CodeFunction($0, in: file, library: isOwn ? name : nil) }
   }
 }

@@ -32,12 +32,12 @@ struct GoFunctions {
   /// The line of an instruction; for one that is inlined from another file, the last line of its own function.
   static func sourceLine(at offset: Int, in file: CodeFile) -> (file: String, line: Int)? {
     guard let (table, base) = find(in: file), let start = file.offset(of: base &+ table.word(0)),
-      let place = (0..<table.count).last(where: {
+      let position = (0..<table.count).last(where: {
         table.word(2 * $0) &- table.word(0) <= offset - start
       }),
-      let function = table.function(place, from: base)
+      let function = table.function(position, from: base)
     else { return nil }
-    let record: Int = table.records &+ table.word(2 * place + 1) &+ table.width
+    let record: Int = table.records &+ table.word(2 * position + 1) &+ table.width
     let files: [Run] = table.runs(at: record &+ 16, through: offset - function.offset)
     let own: Int = files.last { $0.value == files[0].value }?.end ?? 1
     let line: Int? = table.runs(at: record &+ 20, through: min(offset - function.offset, own - 1))
@@ -46,8 +46,8 @@ struct GoFunctions {
   }
 
   private static func find(in file: CodeFile) -> (table: GoFunctions, base: Int)? {
-    for place in file.occurrences(of: BreakpointCode.goHeader, in: file.bytes.indices) {
-      if let table = GoFunctions(at: place - 1, in: file), let base = table.base {
+    for offset in file.occurrences(of: BreakpointCode.goHeader, in: file.bytes.indices) {
+      if let table = GoFunctions(at: offset - 1, in: file), let base = table.base {
         return (table, base)
       }
     }
@@ -83,15 +83,15 @@ struct GoFunctions {
     }
   }
 
-  private func word(_ place: Int) -> Int {
-    width == 4 ? field(index &+ 4 * place) : file.number(Int.self, at: index &+ 8 * place)
+  private func word(_ position: Int) -> Int {
+    width == 4 ? field(index &+ 4 * position) : file.number(Int.self, at: index &+ 8 * position)
   }
 
   private func field(_ offset: Int) -> Int { file.number(UInt32.self, at: offset) }
 
-  private func function(_ place: Int, from base: Int) -> CodeFunction? {
-    guard let offset = file.offset(of: base &+ word(2 * place)) else { return nil }
-    let record: Int = records &+ word(2 * place + 1) &+ width
+  private func function(_ position: Int, from base: Int) -> CodeFunction? {
+    guard let offset = file.offset(of: base &+ word(2 * position)) else { return nil }
+    let record: Int = records &+ word(2 * position + 1) &+ width
     let name: String = file.text(at: names &+ field(record))
     let list: Int =
       units.map { $0 &+ 4 * field(record &+ 28) } ?? start + field(index + 16 * count + 8)
@@ -113,9 +113,9 @@ struct GoFunctions {
     var next: Int = values &+ field(reference)
     func varint() -> Int {
       var bits: Int = 0
-      for place in 0..<5 {
+      for position in 0..<5 {
         let byte: Int = file.number(UInt8.self, at: next)
-        (bits, next) = (bits | (byte & 127) << (7 * place), next &+ 1)
+        (bits, next) = (bits | (byte & 127) << (7 * position), next &+ 1)
         if byte < 128 { break }
       }
       return bits

@@ -40,6 +40,7 @@ struct LoadedCode {
   /// Sets many at once, at ascending offsets.
   func plant(at functions: [CodeFunction], in thread: TracedThread) {
     let all: [CodeFunction] = functions.filter { addresses.contains(shift + $0.offset) }
+    assert(zip(all, all.dropFirst()).allSatisfy { $0.offset <= $1.offset }, "the offsets ascend")
     guard let first = all.first?.offset, let last = all.last?.offset else { return }
     if let memory = Descriptor.open("/proc/\(thread.identifier)/mem", flags: O_RDWR),
       case var bytes = memory.bytes(at: shift + first, count: last + 8 - first),

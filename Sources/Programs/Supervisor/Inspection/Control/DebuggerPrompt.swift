@@ -30,8 +30,8 @@ struct DebuggerPrompt {
 
   /// The line that a thread reads from its stdin; nil unless it has prompted for one.
   mutating func answer(to thread: TracedThread, on node: String, hasConsole: Bool) -> [UInt8]? {
-    guard let place = askers.firstIndex(of: ObjectIdentifier(thread)) else { return nil }
-    askers.remove(at: place)
+    guard let index = askers.firstIndex(of: ObjectIdentifier(thread)) else { return nil }
+    askers.remove(at: index)
     guard hasConsole else { return Array(Self.continuations[0].utf8) }
     if !isInSession {
       // A stop begins with its place in the source.

@@ -97,7 +97,7 @@ extension GDBStub {
       hasOwnSignal = hasOwnSignal || ![0, lastSignal].contains(signal)
       next.shown = named.isEmpty ? nil : next.shown.map { $0 + named }
       guard "sS".contains(letter), let stepped = thread(named.first ?? selected) else { continue }
-      next.step = (stepped.virtualIdentifier, stepped.isInCall ? nil : stepped.place)
+      next.step = (stepped.virtualIdentifier, stepped.isInCall ? nil : stepped.programCounter)
     }
     if hasOwnSignal { link.say("the signal is not sent, since it would change the run") }
     order = next

@@ -9,7 +9,7 @@ import OrreryPlatform
 /// too, that comes first, and gdb stops when the instruction is really about to run.
 extension GDBStub {
   /// What has been set up for the thread that runs.
-  struct Stretch {
+  struct Instrumentation {
     var planted: [(address: Int, code: BreakpointCode.Unit)] = []
     var watched: [Watchpoint] = []
     var isStep: Bool = false
@@ -31,28 +31,28 @@ extension GDBStub {
     if signal != 0 {
       let isPassed: Bool = passedSignals.contains(Self.number(ofSignal: signal))
       if isStepping(thread) || isShown(thread) && !isPassed { stop(thread, for: signal) }
-    } else if isStepping(thread), !isInCall, order.step?.start != thread.place {
+    } else if isStepping(thread), !isInCall, order.step?.start != thread.programCounter {
       // A system call is over, or the supervisor has emulated the instruction.
       stop(thread, for: SIGTRAP)
     } else {
       attend(to: thread)
     }
-    stretch = Stretch()
+    instrumentation = Instrumentation()
     guard thread.process.debugger != nil else { return thread.proceed(with: signal) }
     if !isInCall, isShown(thread) { prepare(thread, isSignalled: signal != 0) }
-    thread.trace(stretch.isStep ? .step : .resumeToCall, data: Int(signal))
+    thread.trace(instrumentation.isStep ? .step : .resumeToCall, data: Int(signal))
   }
 
   private func prepare(_ thread: TracedThread, isSignalled: Bool) {
     watch(thread)
     guard isStepping(thread) else { return plant(at: breakpoints.sorted(), in: thread) }
     // The trap flag of a step must reach neither the kernel nor the stack.
-    let next: Instruction? = isSignalled ? nil : thread.instruction(at: thread.place)
-    if next?.movesFlags == true { return plant(at: [thread.place + 1], in: thread) }
-    stretch.isStep = next?.entersKernel != true
+    let next: Instruction? = isSignalled ? nil : thread.instruction(at: thread.programCounter)
+    if next?.movesFlags == true { return plant(at: [thread.programCounter + 1], in: thread) }
+    instrumentation.isStep = next?.entersKernel != true
     let (mask, trap): (UInt64, UInt64) = (thread.signalMask, 1 << UInt64(SIGTRAP - 1))
-    guard stretch.isStep, !isSignalled, mask & trap != 0 else { return }
-    (stretch.mask, thread.signalMask) = (mask, mask & ~trap)
+    guard instrumentation.isStep, !isSignalled, mask & trap != 0 else { return }
+    (instrumentation.mask, thread.signalMask) = (mask, mask & ~trap)
   }
 
   private func plant(at addresses: [Int], in thread: TracedThread) {
@@ -63,25 +63,25 @@ extension GDBStub {
         continue
       }
       thread.overwriteCode(with: BreakpointCode.trap, at: address)
-      stretch.planted.append((address, code))
+      instrumentation.planted.append((address, code))
     }
   }
 
   private func watch(_ thread: TracedThread) {
-    stretch.watched = watchpoints
+    instrumentation.watched = watchpoints
     if !watchpoints.isEmpty { Watchpoint.arm(watchpoints, in: thread.identifier) }
   }
 
   /// Undoes what was set up; returns the reason for a stop if a watchpoint has trapped.
   private func lift(from thread: TracedThread) -> String? {
-    defer { stretch = Stretch() }
-    for (address, code) in stretch.planted
+    defer { instrumentation = Instrumentation() }
+    for (address, code) in instrumentation.planted
     where thread.read(Pointer(address)) == BreakpointCode.trap {
       thread.overwriteCode(with: code, at: address)
     }
-    if let mask = stretch.mask { thread.signalMask = mask }
-    guard !stretch.watched.isEmpty else { return nil }
-    return Watchpoint.disarm(stretch.watched, in: thread.identifier).map {
+    if let mask = instrumentation.mask { thread.signalMask = mask }
+    guard !instrumentation.watched.isEmpty else { return nil }
+    return Watchpoint.disarm(instrumentation.watched, in: thread.identifier).map {
       "watch:\(String($0.address, radix: 16));"
     }
   }
@@ -89,7 +89,7 @@ extension GDBStub {
   /// Looks at a report while a thread runs; true if that was only for gdb, and the thread runs again.
   func takes(_ report: Reaper.Report, of thread: TracedThread) -> Bool {
     guard report.thread == thread.identifier, report.isStop else { return false }
-    let before: Stretch = stretch
+    let before: Instrumentation = instrumentation
     let access: String? = lift(from: thread)
     guard report.event == nil else { return false }
     if report.signal == PtraceEvent.callSignal {
@@ -114,10 +114,12 @@ extension GDBStub {
 
   /// Call before a single step of the supervisor's own.
   func beginStep(of thread: TracedThread) {
-    if isShown(thread), !isStepping(thread), !thread.isInCall, breakpoints.contains(thread.place) {
+    if isShown(thread), !isStepping(thread), !thread.isInCall,
+      breakpoints.contains(thread.programCounter)
+    {
       stop(thread, for: SIGTRAP, "swbreak:;")
     }
-    stretch = Stretch()
+    instrumentation = Instrumentation()
     if isShown(thread) { watch(thread) }
   }
 
@@ -139,7 +141,7 @@ extension TracedThread {
   }
 
   /// The address of its next instruction.
-  var place: Int { realRegisters.instruction }
+  var programCounter: Int { realRegisters.instruction }
 
   fileprivate var signalCode: Int32 {
     var info: SignalInfo = SignalInfo()

@@ -25,7 +25,7 @@ final class GDBStub {
   /// By gdb's numbers: the signals that it does not want to hear of, and the last that it has.
   var passedSignals: [Int] = []
   var lastSignal: Int = 0
-  var stretch: Stretch = Stretch()
+  var instrumentation: Instrumentation = Instrumentation()
   /// The ID of gdb's process, and of the thread that it reads.
   private(set) var identifier: pid_t = 0
   var selected: pid_t = 0

@@ -17,8 +17,8 @@ struct ArgumentText {
   let launch: Launch
 
   /// An argument when the call begins.
-  func text(_ format: ArgumentFormat, at place: Int) -> String {
-    let (value, int) = (registers[place], Int32(truncatingIfNeeded: registers[place]))
+  func text(_ format: ArgumentFormat, at index: Int) -> String {
+    let (value, int) = (registers[index], Int32(truncatingIfNeeded: registers[index]))
     let text: String? =
       switch format {
       case .int: String(int)
@@ -32,7 +32,7 @@ struct ArgumentText {
       case .identifier: String(virtual(int))
       case .path: path(at: Pointer(value))
       case .words: words(at: Pointer(value))
-      case .sent, .sentVectors, .sentMessage: contents(format, at: place, count: 1 << 24)
+      case .sent, .sentVectors, .sentMessage: contents(format, at: index, count: 1 << 24)
       case .socketAddress: address(at: Pointer(value))
       case .timeSpec: thread.read(Pointer<TimeSpec>(value)).map(Self.time)
       case .timeValue: thread.read(Pointer<TimeValue>(value)).map(Self.time)
@@ -43,8 +43,8 @@ struct ArgumentText {
       case .interest: thread.read(Pointer<EpollEvent>(value)).map { Self.events($0.mask) }
       case .futexOperation: Self.futexOperation(int)
       case .futexValue: futexValue(int)
-      case .futexTimeout: waits ? self.text(.timeSpec, at: place) : "-"
-      case .pollRequests: requests(at: place, returned: false)
+      case .futexTimeout: waits ? self.text(.timeSpec, at: index) : "-"
+      case .pollRequests: requests(at: index, returned: false)
       case .address, .received, .receivedVectors, .receivedMessage, .returnedAddress, .returnedTime,
         .status, .events:
         nil
@@ -53,17 +53,17 @@ struct ArgumentText {
   }
 
   /// What a call that has succeeded has put there; nil for an argument that it only reads.
-  func text(_ format: ArgumentFormat, at place: Int, after result: Int) -> String? {
-    let value: Int = registers[place]
+  func text(_ format: ArgumentFormat, at index: Int, after result: Int) -> String? {
+    let value: Int = registers[index]
     return switch format {
-    case .received, .receivedVectors, .receivedMessage: contents(format, at: place, count: result)
+    case .received, .receivedVectors, .receivedMessage: contents(format, at: index, count: result)
     case .returnedAddress: address(at: Pointer(value))
     case .returnedTime: thread.read(Pointer<TimeSpec>(value)).map(Self.time)
     case .status:
       thread.read(Pointer<stat>(value)).map {
         "{mode=0\(String($0.st_mode, radix: 8)), size=\($0.st_size), mtime=\($0.st_mtim.tv_sec)}"
       }
-    case .pollRequests: requests(at: place, returned: true)
+    case .pollRequests: requests(at: index, returned: true)
     case .events:
       list(result, at: Pointer<EpollEvent>(value)) {
         "{\(Self.events($0.mask)), data=0x\(String(UInt64($0.data.1) << 32 | UInt64($0.data.0), radix: 16))}"
@@ -112,8 +112,8 @@ struct ArgumentText {
   }
 
   /// The first bytes of a transfer; a checksum of all stands for the rest, so that equal lines mean equal data.
-  private func contents(_ format: ArgumentFormat, at place: Int, count: Int) -> String? {
-    let (value, next) = (registers[place], registers[place + 1])
+  private func contents(_ format: ArgumentFormat, at index: Int, count: Int) -> String? {
+    let (value, next) = (registers[index], registers[index + 1])
     let transfer: Transfer =
       switch format {
       case .sent, .received: .buffer(IOVector(base: Pointer(value), length: next & 0xffff_ffff))
@@ -133,8 +133,8 @@ struct ArgumentText {
     return Endpoint(at: pointer, in: thread)?.description ?? "{family=\(family)}"
   }
 
-  private func requests(at place: Int, returned: Bool) -> String? {
-    list(Int(Int32(register: registers[place + 1])), at: Pointer<pollfd>(registers[place])) {
+  private func requests(at index: Int, returned: Bool) -> String? {
+    list(Int(Int32(register: registers[index + 1])), at: Pointer<pollfd>(registers[index])) {
       let found: String =
         returned && $0.revents != 0
         ? " => " + Self.events(UInt32(UInt16(bitPattern: $0.revents))) : ""

@@ -6,18 +6,18 @@ package struct CallLog {
     /// Whether it is of the `setup` command of a real server, which has a clock of its own.
     package let isOfSetup: Bool
     /// On the clock of the node's programs.
-    package let time: Int64
+    package let time: RawInstant
     /// The virtual ID; nil for a log line.
     package let thread: Int32?
     package let text: String
 
-    init(of launch: Launch, time: Int64, thread: Int32?, text: String) {
+    init(of launch: Launch, time: RawInstant, thread: Int32?, text: String) {
       (node, isOfSetup) = (launch.node, launch.isSetup)
       (self.time, self.thread, self.text) = (time, thread, text)
     }
 
     /// The line as it is printed, with the seconds since an instant.
-    package func text(since origin: Int64) -> String {
+    package func text(since origin: RawInstant) -> String {
       let stamp: String = isOfSetup ? "setup" : CallLog.seconds(of: time - origin)
       return "\(stamp) \(thread.map { "[\($0)] " } ?? "")\(text)"
     }
@@ -36,7 +36,7 @@ package struct CallLog {
   func covering(_ name: String) -> CallLog? { node ?? name == name ? self : nil }
 
   /// Nanoseconds as seconds, cut to some digits after the point.
-  package static func seconds(of time: Int64, digits: Int = 6) -> String {
+  package static func seconds(of time: RawDuration, digits: Int = 6) -> String {
     let fraction: Substring = "\(1_000_000_000 + time.magnitude % 1_000_000_000)".dropFirst()
     return "\(time < 0 ? "-" : "")\(time.magnitude / 1_000_000_000).\(fraction.prefix(digits))"
   }

@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -10,7 +11,7 @@ final class CallLogger {
   private struct Entry {
     let row: SystemCall
     let registers: Registers
-    let start: Int64
+    let start: ProgramInstant
     let arguments: [String]
     var hasWaited: Bool = false
   }
@@ -115,13 +116,14 @@ final class CallLogger {
   private func end(_ thread: TracedThread, arguments: [String]?, outcome: String) {
     guard let entry = entries.removeValue(forKey: thread.identifier) else { return }
     let list: String = (arguments ?? entry.arguments).joined(separator: ", ")
-    let wait: String = entry.hasWaited ? " <\(CallLog.seconds(of: clock.now - entry.start))>" : ""
+    let wait: String =
+      entry.hasWaited ? " <\(CallLog.seconds(of: (clock.now - entry.start).count))>" : ""
     add("\(entry.row.name)(\(list)) = \(outcome)\(wait)", by: thread)
   }
 
   private func add(_ text: String, by thread: TracedThread) {
     lines.append(
-      CallLog.Line(of: launch, time: clock.now, thread: thread.virtualIdentifier, text: text))
+      CallLog.Line(of: launch, time: clock.now.raw, thread: thread.virtualIdentifier, text: text))
   }
 
   private func text(of thread: TracedThread, registers: Registers) -> ArgumentText {

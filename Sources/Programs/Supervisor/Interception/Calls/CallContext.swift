@@ -21,7 +21,7 @@ extension UInt32: CallArgument {}
 struct CallContext {
   /// An argument of the C type `int` that a handler may replace.
   struct Slot {
-    let place: Int
+    let index: Int
     let value: Int32
   }
 
@@ -31,16 +31,16 @@ struct CallContext {
   var name: String { thread.call?.row.name ?? "" }
 
   /// An argument, from zero, as the type that the handler asks for.
-  subscript<Value: CallArgument>(place: Int) -> Value { Value(register: thread.registers[place]) }
+  subscript<Value: CallArgument>(index: Int) -> Value { Value(register: thread.registers[index]) }
 
-  func slot(_ place: Int) -> Slot { Slot(place: place, value: self[place]) }
+  func slot(_ index: Int) -> Slot { Slot(index: index, value: self[index]) }
 
   /// The address in an argument, and the length in the next.
-  func buffer(_ place: Int) -> IOVector { IOVector(base: self[place], length: self[place + 1]) }
+  func buffer(_ index: Int) -> IOVector { IOVector(base: self[index], length: self[index + 1]) }
 
   /// Where a socket's address goes, and in the next argument its length.
-  func addressBuffer(_ place: Int) -> AddressBuffer {
-    AddressBuffer(self[place], length: self[place + 1])
+  func addressBuffer(_ index: Int) -> AddressBuffer {
+    AddressBuffer(self[index], length: self[index + 1])
   }
 }
 #endif

@@ -45,10 +45,10 @@ enum CallFilter {
       code += [instruction(.ifEqual, UInt32(call.number), elseSkipping: start.count)] + start
     }
     // One comparison serves a whole run of numbers with the same rule.
-    for (place, rule) in rules.enumerated()
-    where place + 1 == rules.count || rules[place + 1] != rule {
+    for (index, rule) in rules.enumerated()
+    where index + 1 == rules.count || rules[index + 1] != rule {
       let body: [UInt] = instructions(for: rule)
-      code += [instruction(.ifAtLeast, UInt32(place + 1), skipping: body.count)] + body
+      code += [instruction(.ifAtLeast, UInt32(index + 1), skipping: body.count)] + body
     }
     return code + instructions(for: .trap)
   }

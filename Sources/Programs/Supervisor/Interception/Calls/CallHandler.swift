@@ -69,24 +69,27 @@ extension CallHandler {
   /// The nanoseconds at an address; nil for a null pointer.
   ///
   /// A malformed time makes the call fail.
-  func span(at pointer: Pointer<some TimeFormat>) -> Int64? {
+  func span(at pointer: Pointer<some TimeFormat>) -> Nanoseconds? {
     guard !pointer.isNull else { return nil }
-    guard let time = thread.read(pointer) else { return 0 }
+    guard let time = thread.read(pointer) else { return .zero }
     if time.isMalformed { thread.call?.isMalformed = true }
-    return time.nanoseconds
+    return Nanoseconds(time.nanoseconds)
   }
 
   /// Whether the timeout of the call has passed; it is read when the call is first looked at.
-  func hasExpired(_ timeout: @autoclosure () -> Int64?) -> Bool {
+  func hasExpired(_ timeout: @autoclosure () -> Nanoseconds?) -> Bool {
     if thread.call?.hasWaited == false {
-      let deadline: Int64? = timeout().flatMap(clock.deadline)
+      let deadline: ProgramInstant? = timeout().flatMap(clock.deadline)
       thread.call?.deadline = deadline
     }
     return thread.call?.deadline.map { $0 <= clock.now } ?? false
   }
 
   /// What is left of the timeout of a held call.
-  var remainingTime: Int64 { max(0, (thread.call?.deadline ?? 1 << 60) - clock.now) }
+  var remainingTime: Nanoseconds {
+    let deadline: ProgramInstant = thread.call?.deadline ?? ProgramInstant.start + .endless
+    return max(.zero, deadline - clock.now)
+  }
 
   /// Whether a signal is pending that ends a wait, under the thread's mask or the one at an address.
   func isInterrupted(under mask: Pointer<UInt64> = .null) -> Bool {
@@ -98,7 +101,8 @@ extension CallHandler {
 
   /// What becomes of a poll that found nothing ready; nil if its time is up.
   func pollAgain(
-    timeout: @autoclosure () -> Int64?, under mask: Pointer<UInt64> = .null, of file: Int32? = nil
+    timeout: @autoclosure () -> Nanoseconds?, under mask: Pointer<UInt64> = .null,
+    of file: Int32? = nil
   ) -> Treatment? {
     if hasExpired(noteEmptyPoll(timeout: timeout(), of: file)) { return nil }
     guard isInterrupted(under: mask) else { return .hold(.change) }
@@ -106,13 +110,15 @@ extension CallHandler {
     return mask.isNull ? .failure(EINTR) : .execute
   }
 
-  private func noteEmptyPoll(timeout: Int64?, of file: Int32?) -> Int64? {
-    thread.call?.isDozing = timeout == 0
+  private func noteEmptyPoll(timeout: Nanoseconds?, of file: Int32?) -> Nanoseconds? {
+    thread.call?.isDozing = timeout == .zero
     return clock.noteEmptyPoll(timeout: timeout, of: file)
   }
 
   /// What becomes of a call that finds nothing to take from its first argument, and must not wait.
-  func wouldBlock() -> Treatment { pollAgain(timeout: 0, of: call[0] as Int32) ?? .failure(EAGAIN) }
+  func wouldBlock() -> Treatment {
+    pollAgain(timeout: Nanoseconds.zero, of: call[0] as Int32) ?? .failure(EAGAIN)
+  }
 
   /// What becomes of a read of a simulated file that has nothing.
   func awaitInput(of file: any ReadableFile) -> Treatment {

@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -11,13 +12,13 @@ struct DescriptorLimit {
     signalfd signalfd4 inotify_init inotify_init1 memfd_create pidfd_open pipe pipe2 socketpair
     """.split(whereSeparator: \.isWhitespace)
   /// So many failures in a row, none later than the gap after the last, are a busy loop.
-  private static let spin: (failures: Int, gap: Int64) = (300, 50_000_000)
+  private static let spin: (failures: Int, gap: Nanoseconds) = (300, .milliseconds(50))
 
   var isInEffect: Bool = false
   /// What the host has yet to take: the first call that has failed, and whether a thread spins.
   var failedCall: String?
   var isSpinning: Bool = false
-  private var streak: (count: Int, until: Int64) = (0, 0)
+  private var streak: (count: Int, until: ProgramInstant) = (0, .start)
 
   /// A server's handling of a call, which also obeys the limit if the call makes descriptors.
   static func guarding(_ handling: SystemCall.Handling, of name: String) -> SystemCall.Handling {
@@ -60,7 +61,7 @@ struct DescriptorLimit {
 
   /// A queued connection keeps its listener readable, so many event loops spin; that must take virtual time.
   private mutating func noteFailure(of call: CallContext) {
-    let now: Int64 = call.kernel.clock.now
+    let now: ProgramInstant = call.kernel.clock.now
     failedCall = failedCall ?? call.name
     guard call.name.hasPrefix("accept") else { return }
     streak = (now > streak.until ? 1 : streak.count + 1, now + Self.spin.gap)

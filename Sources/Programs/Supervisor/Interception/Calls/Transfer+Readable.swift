@@ -12,10 +12,10 @@ extension Transfer {
     for buffer in buffers(in: thread) ?? [] {
       var done: Int = 0
       while done < buffer.length, total < limit {
-        let place: Pointer<UInt8> = buffer.base.advanced(by: done)
+        let pointer: Pointer<UInt8> = buffer.base.advanced(by: done)
         let step: Int = min(
-          buffer.length - done, Self.pageSize - (place.address & (Self.pageSize - 1)))
-        samples.append(IOVector(base: place, length: 1))
+          buffer.length - done, Self.pageSize - (pointer.address & (Self.pageSize - 1)))
+        samples.append(IOVector(base: pointer, length: 1))
         starts.append(total)
         (done, total) = (done + step, total + step)
         guard samples.count == Linux.mostVectors else { continue }

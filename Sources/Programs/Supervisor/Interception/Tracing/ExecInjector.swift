@@ -31,8 +31,9 @@ final class ExecInjector {
   /// The result, or a negated errno.
   @discardableResult
   func callAsFunction(_ call: RealCall, _ arguments: Int...) -> Int {
+    assert(arguments.count <= 6, "a system call has at most six arguments")
     thread.registers = registers
-    for (place, value) in arguments.enumerated() { thread.registers[place] = value }
+    for (index, value) in arguments.enumerated() { thread.registers[index] = value }
     thread.registers.select(call)
     thread.transferRegisters(.setRegisters)
     guard Self.finishCall(of: thread) else { return -Int(ESRCH) }

@@ -11,7 +11,7 @@ extension HandOver {
     // The node is neither the wrapper script that started it nor the small helper of its runtime.
     guard let node = living.reversed().max(by: { size($0) < size($1) }) else { return }
     // Time stands almost still, so that no timeout expires while somebody steps through the code.
-    let now: Int64 = clock.reading(of: .monotonic)
+    let now: RawInstant = clock.reading(of: .monotonic)
     let words = ProgramImage.ClockWords(
       readingsLeft: .max, monotonic: now, wallOffset: clock.reading(of: .wall) - now)
     for process in living {

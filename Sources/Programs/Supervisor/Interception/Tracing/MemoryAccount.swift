@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -8,7 +9,7 @@ import OrreryPlatform
 /// made only when a quick one, which counts a shared page for every process, exceeds the limit.
 struct MemoryAccount {
   /// A copy on write changes no quick count, so the exact one is repeated after this much virtual time.
-  private static let interval: Int64 = 100_000_000
+  private static let interval: Nanoseconds = .milliseconds(100)
   /// How `maps` names shared memory.
   static let sharedNames: [String] = [
     "/dev/zero", "/dev/shm/", "/SYSV", "/memfd:", "[anon_shmem",
@@ -18,14 +19,14 @@ struct MemoryAccount {
   private static let mostBytesPerNanosecond: Int = 64
 
   /// What `/proc` and `/sys` last told of the node's use, and when.
-  var shownUsage: (time: Int64, bytes: Int)?
+  var shownUsage: (time: ProgramInstant, bytes: Int)?
   private let limit: Int
   /// The real time for which the program has to run before it can have reached the limit.
   private var respite: Duration = .zero
   /// At least what its snapshots hide from both counts, by sharing its pages.
   private var frozen: Int = 0
   /// The last exact count: when it was made, and the quick count above which it could exceed the limit.
-  private var last: (time: Int64, ceiling: Int)?
+  private var last: (time: ProgramInstant, ceiling: Int)?
   /// The files of `memfd_create`, which take memory without being mapped.
   private var files: [(process: TracedProcess, number: Int32, inode: Inode)] = []
 
@@ -47,7 +48,9 @@ struct MemoryAccount {
     for process in processes { frozen += Self.share(of: process.identifier, without: []) }
   }
 
-  mutating func isExceeded(by processes: [TracedProcess], at now: Int64, after work: Duration)
+  mutating func isExceeded(
+    by processes: [TracedProcess], at now: ProgramInstant, after work: Duration
+  )
     -> Bool
   {
     respite -= work
@@ -81,11 +84,11 @@ struct MemoryAccount {
     guard bytes("Pss_Shmem:", in: sums[...]) > 0 else { return anonymous }
     // That sum includes the node's own files if they lie on a tmpfs, which must make no difference.
     let lines: [[UInt8]] = ProcessFile("smaps", of: process).lines
-    return lines.indices.reduce(anonymous) { sum, place in
-      guard let mapping = Mapping(lines[place], onlyShared: true), !files.contains(mapping.inode),
+    return lines.indices.reduce(anonymous) { sum, index in
+      guard let mapping = Mapping(lines[index], onlyShared: true), !files.contains(mapping.inode),
         sharedNames.contains(where: mapping.path.hasPrefix)
       else { return sum }
-      return sum + bytes("Pss:", in: lines[place...])
+      return sum + bytes("Pss:", in: lines[index...])
     }
   }
 

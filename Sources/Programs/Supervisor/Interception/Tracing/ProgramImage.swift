@@ -14,8 +14,8 @@ struct ProgramImage {
   /// The three words.
   struct ClockWords: BitwiseCopyable {
     let readingsLeft: Int64
-    let monotonic: Int64
-    let wallOffset: Int64
+    let monotonic: RawInstant
+    let wallOffset: RawDuration
   }
 
   /// Each reading takes 5 ns, so all of them together take less than one trapped call.

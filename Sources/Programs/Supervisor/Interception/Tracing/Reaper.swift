@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -35,7 +36,7 @@ struct Reaper {
       $0.parent === process && !$0.hasEnded
     }
     while !process.hasEnded, let report = nextReport() {
-      if !report.isStop { bury(report) }
+      if !report.isStop { handleDeath(report) }
     }
     // A child with `PR_SET_PDEATHSIG` dies in the same step, or real time would decide when its files close.
     for child in children where kernel.failure == nil && (child.hasEnded || isKilled(child)) {
@@ -50,9 +51,10 @@ struct Reaper {
   }
 
   /// The kernel reports the first thread of a process last.
-  func bury(_ death: Report) {
+  func handleDeath(_ death: Report) {
+    assert(!death.isStop, "stops go to the tracer")
     guard let thread = kernel.table.removeThread(death.thread) else { return }
-    kernel.futexes.wakeHeirs()
+    kernel.futexes.wakeWaitersOfDeadOwners()
     let process: TracedProcess = thread.process
     guard death.thread == process.identifier else { return }
     kernel.log?.noteEnd(of: thread, status: death.status)
@@ -68,7 +70,7 @@ struct Reaper {
       kernel.signals.noteSignal(to: parent)
     } else if let command = process.traits.command {
       let end: ProgramFailure = ProgramFailure(waitStatus: death.status)
-      kernel.streams.endCommand(command, as: end, at: kernel.clock.now)
+      kernel.streams.endCommand(command, as: end, at: kernel.clock.now.raw)
     } else {
       kernel.failure = kernel.failure ?? ProgramFailure(waitStatus: death.status)
       return

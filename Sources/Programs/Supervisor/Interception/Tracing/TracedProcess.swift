@@ -26,8 +26,8 @@ final class TracedProcess {
   private(set) var memory: MemoryGauge?
   /// Where its vDSO reads the time; see `ProgramImage`.
   var clockAddress: Pointer<ProgramImage.ClockWords>?
-  var publishedTime: (now: Int64, offset: Int64)?
-  var signals: SignalDelivery.Memory = SignalDelivery.Memory()
+  var publishedTime: (now: RawInstant, offset: RawDuration)?
+  var signals: SignalDelivery.ProcessState = SignalDelivery.ProcessState()
   var timers: ProcessTimers = ProcessTimers()
   var traits: ProcessTraits = ProcessTraits()
   var files: DescriptorTable
@@ -49,7 +49,7 @@ final class TracedProcess {
   /// What its parent gets when it ends, or zero; unless it is `SIGCHLD`, a plain wait ignores the process.
   var exitSignal: Int32 = SIGCHLD
   /// When something other than a timeout last ended a wait of it for a descriptor or a child.
-  var lastInput: Int64?
+  var lastInput: RawInstant?
   /// Nil while they are those of the node's user.
   var credentials: Credentials?
   /// Nil unless gdb sees it; a fork inherits that.
@@ -77,6 +77,7 @@ final class TracedProcess {
 
   /// Goes on as a fork of itself.
   func move(to fork: pid_t) {
+    assert(!hasEnded, "a snapshot has no zombies")
     (identifier, proxy, isRestored, memory) = (fork, nil, true, MemoryGauge(of: fork))
     handle = Descriptor(owning: Int32(RealCall.openProcess(Int(fork), 0)))
   }
@@ -86,10 +87,16 @@ final class TracedProcess {
   /// The main process of a container without an init.
   var isProcessOne: Bool { virtualIdentifier == 1 }
 
-  func end(with status: Int32) { (memory, handle, self.status) = (nil, nil, status) }
+  func end(with status: Int32) {
+    assert(!hasEnded, "a process ends once")
+    (memory, handle, self.status) = (nil, nil, status)
+  }
 
   /// Its real zombie is reaped at a time that we do not control, so nothing may look at that.
-  func forgetRealZombie() { (identifier, proxy) = (virtualIdentifier, nil) }
+  func forgetRealZombie() {
+    assert(hasEnded, "a living process needs its real ID")
+    (identifier, proxy) = (virtualIdentifier, nil)
+  }
 
   /// Forgets what exec, or the end of the process, has taken from it.
   func forgetImage() {

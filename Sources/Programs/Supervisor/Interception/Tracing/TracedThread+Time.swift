@@ -2,6 +2,9 @@
 import OrreryLinux
 
 extension TracedThread {
+  /// The time that the vDSO shows may be this far behind, which saves a write to the process at most calls.
+  private static let mostStaleness: RawDuration = 2_000
+
   /// How often its process can still read the clock in the vDSO; negative once a reading has trapped.
   var fastReadingsLeft: Int64 { process.clockAddress.flatMap { read($0) }?.readingsLeft ?? 0 }
 
@@ -15,11 +18,11 @@ extension TracedThread {
   /// Writes the time to where the vDSO reads it, unless the program could hardly tell that it is stale.
   func publishTime(of kernel: SimulatedKernel, isPolling: Bool) {
     guard let address = process.clockAddress else { return }
-    let now: Int64 = kernel.clock.reading(of: .monotonic)
-    let offset: Int64 = kernel.clock.reading(of: .wall) - now
+    let now: RawInstant = kernel.clock.reading(of: .monotonic)
+    let offset: RawDuration = kernel.clock.reading(of: .wall) - now
     if call?.hasWaited == false, !isPolling, kernel.table.processes.count == 1,
       !load.speedCheck.isActive,
-      let last = process.publishedTime, now - last.now < 2_000, offset == last.offset
+      let last = process.publishedTime, now - last.now < Self.mostStaleness, offset == last.offset
     {
       return
     }

@@ -12,6 +12,8 @@ final class TracedThread {
     case futex(FutexQueues.Waiter)
     /// The child of `vfork` calls exec or ends.
     case vfork(child: pid_t)
+
+    var isOnFutex: Bool { if case .futex = self { true } else { false } }
   }
 
   /// What the supervisor remembers about a call while the thread is held in it.
@@ -19,7 +21,7 @@ final class TracedThread {
     let row: SystemCall
     /// Whether it has been held before.
     var hasWaited: Bool = false
-    var deadline: Int64?
+    var deadline: ProgramInstant?
     /// Whether it is a poll that waits only because so many before it were empty.
     var isDozing: Bool = false
     /// Its result, if another thread has decided it.
@@ -75,7 +77,7 @@ final class TracedThread {
   var hasCalledExec: Bool = false
   /// Whether the `Interrupter` has sent it a signal that it has not reported yet.
   var awaitsInterruption: Bool = false
-  var preemption: Preemptor.Memory = Preemptor.Memory()
+  var preemption: Preemptor.ThreadState = Preemptor.ThreadState()
   var load: ThreadLoad = ThreadLoad()
   var sequel: Sequel?
   var attempt: LockCalls.Attempt?
@@ -114,6 +116,7 @@ final class TracedThread {
   }
 
   func hold(until wait: Wait) {
+    assert(call != nil, "a thread is held only in a trapped call")
     (self.wait, isRunnable) = (wait, false)
     call?.hasWaited = true
     preemption.noteWait()
@@ -126,7 +129,7 @@ final class TracedThread {
     case .rewrite(let call, let arguments, let finish):
       sequel = Sequel(original: registers, finish: finish)
       registers.call = call?.number ?? registers.call
-      for (place, value) in arguments { registers[place] = value }
+      for (index, value) in arguments { registers[index] = value }
     case .answer(let result): (registers.call, registers.result) = (-1, result)
     case .interrupt(let restartsAlways):
       // ERESTARTNOINTR and ERESTARTSYS must never reach the program, so they wait until a signal is certain.

@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -27,6 +28,7 @@ final class Tracer {
 
   /// Takes over the child that has just called exec.
   func adoptFirstProcess() throws(ProgramFailure) {
+    assert(kernel.table.births == 0, "a program has one first process")
     let thread: TracedThread = kernel.table.addProcess(kernel.table.group, parent: nil)
     if let report = reaper.nextReport(), !report.isStop {
       kernel.table.removeAll()
@@ -56,6 +58,7 @@ final class Tracer {
   ///
   /// A call is decided just before its thread runs, so what was ready then still is.
   func takeTurn(of thread: TracedThread) -> Bool {
+    assert(thread.isRunnable, "the scheduler picks only runnable threads")
     guard kernel.stalls?.holds(thread, in: kernel) != true else { return true }
     if let call = thread.call {
       let treatment: Treatment = calls.decide(call, in: CallContext(thread: thread, kernel: kernel))
@@ -81,13 +84,15 @@ final class Tracer {
 
   /// Lets a thread run until it stops where another may be scheduled, is preempted, or ends.
   private func resume(_ thread: TracedThread) {
+    assert(kernel.failure == nil, "no thread of a failed program runs")
+    assert(earlyReport == nil, "each report is handled in the turn in which it came")
     let isExiting: Bool = thread.isIn(.exit)
     let isAnswered: Bool =
       thread.call != nil && thread.registers.call < 0 && thread.restart == nil
       && thread.sequel == nil
     thread.publishTime(of: kernel, isPolling: thread.call.map { calls.isPolling($0.row) } == true)
     kernel.breakpoints?.beginTurn(of: thread)
-    if case .change = thread.wait, thread.call?.deadline ?? .max > kernel.clock.now {
+    if case .change = thread.wait, thread.call?.deadline ?? .never > kernel.clock.now {
       thread.process.lastInput = kernel.clock.reading(of: .monotonic)
     }
     (thread.call, thread.wait, thread.mayHaveSignal) = (nil, .nothing, false)
@@ -99,7 +104,7 @@ final class Tracer {
     guard goOn(thread, after: outcome) else { return }
     while let report = earlyReport.take() ?? nextReport(whileRunning: thread) {
       guard report.isStop else {
-        reaper.bury(report)
+        reaper.handleDeath(report)
         guard report.thread == thread.identifier else { continue }
         return isExiting ? finishExit(of: thread) : reaper.awaitEnd(of: thread.process)
       }
@@ -119,6 +124,7 @@ final class Tracer {
 
   /// Acts on a stop during a thread's turn; returns whether the turn goes on.
   private func follow(_ report: Reaper.Report, of thread: TracedThread) -> Bool {
+    assert(report.isStop, "deaths go to the reaper")
     let isEntry: Bool =
       !kernel.table.hasFilter && report.signal == PtraceEvent.callSignal && thread.isEnteringCall
     let event: PtraceEvent? = isEntry ? .seccomp : report.event
@@ -231,11 +237,13 @@ final class Tracer {
   /// Notes the function that a thread is in; an interpreter knows better, and is asked for its traceback.
   private func locateSpin(of thread: TracedThread) {
     thread.transferRegisters(.getRegisters)
-    let place = CodePlace(of: thread.registers.instruction, in: thread.identifier)
+    let location = CodeLocation(of: thread.registers.instruction, in: thread.identifier)
     kernel.streams.isMuted = true
     hasStarvedOthers = preemptor.starvesOthers(thread)
-    guard !CodePlace.isInterpreter(thread.identifier) else { return thread.proceed(with: SIGINT) }
-    kernel.streams.step.spinningPlace = place?.description
+    guard !CodeLocation.isInterpreter(thread.identifier) else {
+      return thread.proceed(with: SIGINT)
+    }
+    kernel.streams.step.spinningPlace = location?.description
     kill(-kernel.table.group, SIGKILL)
   }
 
@@ -243,7 +251,7 @@ final class Tracer {
     let identifier: pid_t = parent.eventMessage
     while !earlyStops.contains(identifier), let report = reaper.nextReport() {
       guard report.isStop else {
-        reaper.bury(report)
+        reaper.handleDeath(report)
         if report.thread == identifier { return }
         continue
       }

@@ -10,15 +10,15 @@ final class Watchdog: Sendable {
   /// What was seen of the thread that has been running since an earlier look.
   private struct Suspicion {
     let turn: Int
-    let processorTime: Int64
-    var sleep: Int64 = 0
+    let processorTime: RawDuration
+    var sleep: RawDuration = 0
   }
 
   /// The single steps so far, and the processor time that they took of the program.
   private struct Stepping {
     var isUnderWay: Bool = false
     var steps: Int64 = 0
-    var time: Int64 = 0
+    var time: RawDuration = 0
   }
 
   /// How many looks a program that spins has left to say where.
@@ -27,12 +27,13 @@ final class Watchdog: Sendable {
   /// The processor time of each process at the first and at the latest look within one stretch.
   private struct Stretch {
     let number: Int
-    var times: [pid_t: (first: Int64, latest: Int64)] = [:]
+    var times: [pid_t: (first: RawDuration, latest: RawDuration)] = [:]
   }
 
   /// An endless loop with a garbage collector does make calls, so a stretch without a sign of life has a limit too.
   private static let spinsPerStretch: Int64 = 3
-  private static let interval: Int64 = 12 * Interrupter.interval
+  /// The real time between two checks of the limits, which read `/proc` and so are rarer than the `Interrupter`'s.
+  private static let interval: RawDuration = 12 * Interrupter.interval
   private static let all: Mutex<[Watchdog]> = Mutex([])
   private static let thread: pthread_t = startThread()
 
@@ -47,7 +48,7 @@ final class Watchdog: Sendable {
   }
 
   /// The `Interrupter` comes first, so that a thread can be preempted at the limit.
-  private static let grace: Int64 = 200_000_000
+  private static let grace: RawDuration = 200_000_000
 
   let interrupter: Interrupter
   let limits: ProgramLimits
@@ -90,15 +91,15 @@ final class Watchdog: Sendable {
   var blamedThread: String? { blamed.withLock { $0 } }
 
   /// What a single step costs on this machine; the supervisor's share is about that of the program.
-  var stepCost: Int64 { stepping.withLock { 2 * $0.time / max(1, $0.steps) } }
+  var stepCost: RawDuration { stepping.withLock { 2 * $0.time / max(1, $0.steps) } }
 
   /// Keeps the single steps of some work from counting against the limits; under emulation they are very slow.
   func excusing(_ stepper: Stepper, work: () -> Void) {
     let process: pid_t = stepper.thread.process.identifier
     stepping.withLock { $0.isUnderWay = true }
-    let start: Int64 = Interrupter.time(of: process, isTotal: true)
+    let start: RawDuration = Interrupter.time(of: process, isTotal: true)
     work()
-    let time: Int64 = max(0, Interrupter.time(of: process, isTotal: true) - start)
+    let time: RawDuration = max(0, Interrupter.time(of: process, isTotal: true) - start)
     let steps: Int64 = stepper.steps
     interrupter.excuse(time)
     stepping.withLock { $0 = Stepping(steps: $0.steps + steps, time: $0.time + time) }
@@ -196,10 +197,10 @@ final class Watchdog: Sendable {
     }
   }
 
-  private func timeInStretch() -> Int64 {
+  private func timeInStretch() -> RawDuration {
     let latest: pid_t = self.process.load(ordering: .relaxed)
     let number: Int = signsOfLife.load(ordering: .relaxed)
-    let excused: Int64 = stepping.withLock { $0.time }
+    let excused: RawDuration = stepping.withLock { $0.time }
     return stretch.withLock { stretch in
       if stretch.number != number { stretch = Stretch(number: number) }
       for process in [group, latest] where process != 0 {
@@ -212,7 +213,7 @@ final class Watchdog: Sendable {
   }
 
   private func verdict(
-    on thread: pid_t, after suspicion: Suspicion, processorTime: Int64
+    on thread: pid_t, after suspicion: Suspicion, processorTime: RawDuration
   ) -> ProgramFailure? {
     // The supervisor applies the same limit after each event; this ends growth within one.
     if MemoryAccount.isExceeded(limits, by: thread) { return .exceedsMemory }

@@ -31,6 +31,7 @@ final class DescriptorTable {
   subscript(number: Int32) -> (any OpenFile)? {
     get { all[number] }
     set {
+      assert(newValue == nil || number >= 0, "only a descriptor that exists has a file")
       all[number] = newValue
       if newValue is TimerFile || newValue is SignalFile { hasReadableFiles = true }
     }

@@ -25,6 +25,7 @@ final class FileTable {
   private var records: [Inode: Record] = [:]
   /// The folders of the layer by their paths: an overlay gives a folder a new inode once it has left the cache.
   private var folders: [String: Record] = [:]
+  /// The next virtual inode number; they begin far above those that a node's disk gives its files.
   private var nextNumber: Int = 1_000_000
 
   subscript(inode: Inode) -> Record? { records[inode] }

@@ -56,15 +56,15 @@ final class FilesInFlight {
 
   /// The file for a descriptor that a process has received; nil if it has no state of its own.
   func arrival(of placeholder: Descriptor, isPeeking: Bool) -> (any OpenFile)? {
-    guard let place = passengers.firstIndex(where: { $0.has(placeholder: placeholder) }) else {
+    guard let index = passengers.firstIndex(where: { $0.has(placeholder: placeholder) }) else {
       return nil
     }
-    return isPeeking ? passengers[place].file : passengers.remove(at: place).file
+    return isPeeking ? passengers[index].file : passengers.remove(at: index).file
   }
 
   /// Closes the sockets that nobody can receive any more, one by one.
   func dropLostPassengers() {
-    while let place = passengers.firstIndex(where: \.isLost) { passengers.remove(at: place) }
+    while let index = passengers.firstIndex(where: \.isLost) { passengers.remove(at: index) }
   }
 }
 

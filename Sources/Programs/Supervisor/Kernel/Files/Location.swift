@@ -50,8 +50,8 @@ final class Location {
   private(set) lazy var walk: ProcWalk? = ProcCalls(call).walk(self)
 
   /// The disk that journals its name, and what that calls it.
-  var diskPlace: (disk: NodeDisk, name: String)? {
-    text == "" ? nil : resolved.flatMap(call.host.diskPlace)
+  var diskEntry: (disk: NodeDisk, name: String)? {
+    text == "" ? nil : resolved.flatMap(call.host.diskEntry)
   }
 
   /// The resolved path, if that lies in the node's layer.
@@ -101,12 +101,13 @@ final class Location {
   ///
   /// Without `atTerminal`, a pseudo-terminal is treated as a real path, at which there is nothing.
   func decide(
-    inProc: (ProcWalk.Place) -> Treatment, atTerminal: ((TerminalCalls.Device) -> Treatment)? = nil,
+    inProc: (ProcWalk.ResolvedEntry) -> Treatment,
+    atTerminal: ((TerminalCalls.Device) -> Treatment)? = nil,
     otherwise real: () -> Treatment = { .execute }
   ) -> Treatment {
     if let walk {
       switch walk.end {
-      case .found(let place): return inProc(place)
+      case .found(let found): return inProc(found)
       case .belowFile: return .failure(ENOTDIR)
       case .missing(let path) where !isDescriptor: return ProcCalls(call).miss(path)
       // A file stays open when its process has gone.
@@ -121,26 +122,26 @@ final class Location {
 
 extension CallContext {
   /// The path in an argument, relative to the working directory.
-  func path(_ place: Int, follows: Bool = true) -> Location {
-    Location(thread.string(at: self[place]), follows: follows, in: self)
+  func path(_ index: Int, follows: Bool = true) -> Location {
+    Location(thread.string(at: self[index]), follows: follows, in: self)
   }
 
   /// The descriptor of a directory in an argument, and the path in the next; a null path names the descriptor.
-  func pathAt(_ place: Int, follows: Bool = true) -> Location {
-    let text: Pointer<UInt8> = self[place + 1]
+  func pathAt(_ index: Int, follows: Bool = true) -> Location {
+    let text: Pointer<UInt8> = self[index + 1]
     return Location(
-      text.isNull ? "" : thread.string(at: text), from: self[place], follows: follows, in: self)
+      text.isNull ? "" : thread.string(at: text), from: self[index], follows: follows, in: self)
   }
 
   /// A descriptor and a path, with flags that may have `AT_SYMLINK_NOFOLLOW`.
-  func pathAt(_ place: Int, flags: Int32) -> Location {
-    pathAt(place, follows: flags & AT_SYMLINK_NOFOLLOW == 0)
+  func pathAt(_ index: Int, flags: Int32) -> Location {
+    pathAt(index, follows: flags & AT_SYMLINK_NOFOLLOW == 0)
   }
 
   /// A path that names a directory entry itself, so that a link at its end is not followed.
-  func entry(_ place: Int) -> Location { path(place, follows: false) }
+  func entry(_ index: Int) -> Location { path(index, follows: false) }
 
-  func entryAt(_ place: Int) -> Location { pathAt(place, follows: false) }
+  func entryAt(_ index: Int) -> Location { pathAt(index, follows: false) }
 
   func location(of descriptor: Int32) -> Location {
     Location("", from: descriptor, follows: false, in: self)

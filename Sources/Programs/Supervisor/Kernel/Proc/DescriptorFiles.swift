@@ -51,7 +51,7 @@ struct DescriptorFiles {
     if let socket = socket(number) { return socket.inodeNumber }
     if let path = tree.kernel.procMount.path(behind: FileTree.link(at: "/proc/" + path(of: number)))
     {
-      return ProcWalk.Place(path: path, entry: .text("")).inode
+      return ProcWalk.ResolvedEntry(path: path, entry: .text("")).inode
     }
     return status(of: number).map {
       tree.host.file($0)?.number ?? tree.kernel.files.number(of: $0.inode)

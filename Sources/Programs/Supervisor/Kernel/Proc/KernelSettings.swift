@@ -54,7 +54,7 @@ struct KernelSettings {
   /// Each start of a node's program counts as a boot; the ID of its first process is seeded.
   private var bootBytes: [UInt8] {
     let first: pid_t = tree.kernel.table.processes.first?.virtualIdentifier ?? 0
-    let draw: Draw = Randomness(seed: UInt64(first)).draw(.nodeChoice, UInt64(tree.host.place))
+    let draw: Draw = Randomness(seed: UInt64(first)).draw(.nodeChoice, UInt64(tree.host.nodeIndex))
     return [draw.purpose(1).bits, draw.purpose(2).bits].withUnsafeBytes { Array($0) }
   }
 

@@ -12,12 +12,15 @@ import OrreryPlatform
 struct MemoryMap {
   private typealias Part = (mapping: Mapping, resident: Int)
 
+  /// The most bytes of a mapped file, or of shared memory, that are reported as resident.
   private static let mostResident: Int = 8 << 20
   /// A signal's frame may touch a page more on another processor, so touched memory is rounded up to this.
   private static let grain: Int = 1 << 20
   /// For how long `stat` repeats its figures while no mapping changes, since servers poll it.
-  private static let interval: Int64 = 1_000_000_000
+  private static let interval: Nanoseconds = .seconds(1)
+  /// The bytes reported as resident for a thread's stack of which little has been touched.
   private static let mostResidentStack: Int = 64 << 10
+  /// An inaccessible mapping up to this size is taken for the guard below a thread's stack.
   private static let largestGuard: Int = 64 << 10
 
   private let tree: ProcTree
@@ -31,14 +34,14 @@ struct MemoryMap {
     let counts: [ArraySlice<UInt8>]
     let size: Int
     let resident: Int
-    let time: Int64
+    let time: ProgramInstant
   }
 
   static func totals(of process: TracedProcess, in tree: ProcTree) -> Totals {
     // The other fields count resident pages, which depend on the machine.
     let counts: [ArraySlice<UInt8>] = Array(ProcessFile("statm", of: process.identifier).text.utf8)
       .split(separator: 32).enumerated().filter { [0, 3, 5].contains($0.offset) }.map(\.element)
-    let now: Int64 = tree.kernel.clock.now
+    let now: ProgramInstant = tree.kernel.clock.now
     if let last = process.traits.memory, last.counts == counts, now - last.time < interval {
       return last
     }
@@ -50,7 +53,7 @@ struct MemoryMap {
 
   /// The anonymous memory of all processes, as of at most 100 ms ago.
   static func usage(in tree: ProcTree) -> Int {
-    let now: Int64 = tree.kernel.clock.now
+    let now: ProgramInstant = tree.kernel.clock.now
     if let last = tree.kernel.memory.shownUsage, now - last.time < interval / 10 {
       return last.bytes
     }

@@ -45,8 +45,8 @@ struct ProcCalls: ServerCallHandler {
 
   /// The entry at a path without links.
   func entry(at path: String) -> ProcEntry? {
-    if case .found(let place) = ProcWalk(path, from: tree.root, follows: false).end {
-      place.entry
+    if case .found(let resolved) = ProcWalk(path, from: tree.root, follows: false).end {
+      resolved.entry
     } else {
       nil
     }
@@ -73,15 +73,15 @@ struct ProcCalls: ServerCallHandler {
   }
 
   /// `open`, and with `O_DIRECTORY` `chdir`.
-  func open(_ place: ProcWalk.Place, at path: Location, flags: Int32) -> Treatment {
-    guard let walk = path.walk else { preconditionFailure("a walk has found the place") }
+  func open(_ resolved: ProcWalk.ResolvedEntry, at path: Location, flags: Int32) -> Treatment {
+    guard let walk = path.walk else { preconditionFailure("a walk has found the entry") }
     if flags & (O_CREAT | O_EXCL) == O_CREAT | O_EXCL { return .failure(EEXIST) }
     if flags & Linux.temporaryFile != 0 { return .failure(EOPNOTSUPP) }
-    if case .file(_, nil) = place.entry, flags & O_ACCMODE != O_RDONLY {
-      guard ["/proc/sys", "/sys"].contains(where: place.path.isPath) else {
+    if case .file(_, nil) = resolved.entry, flags & O_ACCMODE != O_RDONLY {
+      guard ["/proc/sys", "/sys"].contains(where: resolved.path.isPath) else {
         return .failure(EACCES)
       }
-      return deny("writing to \(place.path)", needing: .administer, with: EACCES)
+      return deny("writing to \(resolved.path)", needing: .administer, with: EACCES)
     }
     mount.sweep { entry(at: $0) != nil }
     mount.prepare(toOpen: walk)
@@ -91,19 +91,20 @@ struct ProcCalls: ServerCallHandler {
     }
   }
 
-  func status(of place: ProcWalk.Place) -> stat {
-    let subject: TracedProcess? = place.subject.flatMap { number in
+  func status(of resolved: ProcWalk.ResolvedEntry) -> stat {
+    let subject: TracedProcess? = resolved.subject.flatMap { number in
       kernel.table.thread(named: number)?.process
         ?? tree.processes.first { $0.virtualIdentifier == number }
     }
-    var status: stat = Self.status(inode: place.inode, mode: place.entry.mode)
-    status.st_dev = place.isOfProc ? MachineFiles.devices.proc : MachineFiles.devices.sys
+    var status: stat = Self.status(inode: resolved.inode, mode: resolved.entry.mode)
+    status.st_dev = resolved.isOfProc ? MachineFiles.devices.proc : MachineFiles.devices.sys
     status.st_uid = subject.map(tree.identity)?.users[1] ?? 0
     status.st_gid = subject.map(tree.identity)?.groups[1] ?? 0
-    if subject != nil, place.path.hasSuffix("/task"), case .folder(let list, _) = place.entry {
+    if subject != nil, resolved.path.hasSuffix("/task"), case .folder(let list, _) = resolved.entry
+    {
       status.st_nlink = nlink_t(2 + list().count)
     }
-    let age: Int64 = clock.reading(of: .monotonic) - (subject?.traits.start ?? mount.start)
+    let age: RawDuration = clock.reading(of: .monotonic) - (subject?.traits.start ?? mount.start)
     status.st_mtim.tv_sec = Int((clock.reading(of: .wall) - age) / TimeSpec.second)
     status.st_atim = status.st_mtim
     status.st_ctim = status.st_mtim
@@ -128,27 +129,27 @@ struct ProcCalls: ServerCallHandler {
     return status
   }
 
-  static func fileSystem(of place: ProcWalk.Place) -> FileSystemStatus {
+  static func fileSystem(of resolved: ProcWalk.ResolvedEntry) -> FileSystemStatus {
     FileSystemStatus(
-      type: place.isOfProc ? magic.proc : magic.sys, blockSize: Machine.pageSize, blocks: 0,
+      type: resolved.isOfProc ? magic.proc : magic.sys, blockSize: Machine.pageSize, blocks: 0,
       freeBlocks: 0, availableBlocks: 0, files: 0, freeFiles: 0, fragmentSize: Machine.pageSize)
   }
 
   /// `access` and its kin, which are native elsewhere.
   func check(_ path: Location, for wanted: Int32) -> Treatment {
     if wanted & ~R_OK == 0, call.host.trust?.substitute(for: path) != nil { return .answer(0) }
-    return path.decide { place in
+    return path.decide { resolved in
       guard wanted & ~7 == 0 else { return .failure(EINVAL) }
-      return wanted & ~Int32(place.entry.mode >> 6) == 0 ? .answer(0) : .failure(EACCES)
+      return wanted & ~Int32(resolved.entry.mode >> 6) == 0 ? .answer(0) : .failure(EACCES)
     }
   }
 
   /// `readlink`, which is native elsewhere.
   func readLink(_ path: Location, into buffer: Pointer<UInt8>, room: Int32) -> Treatment {
     guard room > 0 else { return .execute }
-    return path.decide { place in
+    return path.decide { resolved in
       let target: String
-      switch place.entry {
+      switch resolved.entry {
       case .link(let text): target = text
       case .magicLink(_, let text, _): target = text()
       case .folder, .file: return .failure(EINVAL)

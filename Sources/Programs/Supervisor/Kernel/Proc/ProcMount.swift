@@ -17,12 +17,13 @@ final class ProcMount {
     ("dev/stderr", "/proc/self/fd/2"),
   ]
   private static let ownLinks: [String] = ["self", "thread-self"]
+  /// Stale entries are removed once this many new ones have been made; each sweep looks at all of them.
   private static let mostEntries: Int = 2_000
 
   /// Whether the program may have one of the entries open, and whether a folder.
   private(set) var hasOpened: (entry: Bool, folder: Bool) = (false, false)
   /// When the program made its first call, by the monotonic clock.
-  let start: Int64
+  let start: RawInstant
   private let view: FileView
   private let root: Descriptor?
   private let prefix: String
@@ -31,9 +32,9 @@ final class ProcMount {
   private var turnedLinks: [String] = ProcMount.ownLinks
   private var limit: Int = ProcMount.mostEntries
   /// How much of the program's processor time its threads have been charged with.
-  private var charged: Int64 = 0
+  private var charged: RawDuration = 0
 
-  init(in view: FileView, at start: Int64) {
+  init(in view: FileView, at start: RawInstant) {
     let root: Descriptor? = view.open("/")
     self.view = view
     (self.root, self.start, prefix) = (root, start, "/proc/self/fd/\(root?.number ?? -1)")
@@ -56,7 +57,7 @@ final class ProcMount {
   }
 
   /// Charges a thread with the processor time that has passed since the last call of the program.
-  func charge(_ thread: TracedThread, until total: Int64) {
+  func charge(_ thread: TracedThread, until total: RawDuration) {
     thread.traits.processorTime += total - charged
     thread.process.traits.processorTime += total - charged
     charged = total
@@ -64,22 +65,22 @@ final class ProcMount {
 
   /// Makes the entries of a walk for a call that opens the last; `restoreOwnLinks` must follow that call.
   func prepare(toOpen walk: ProcWalk) {
-    for place in walk.steps { make(place) }
+    for step in walk.steps { make(step) }
     for name in Self.ownLinks where walk.steps.contains(where: { $0.path == "/proc/\(name)" }) {
       turnedLinks.append(name)
     }
     hasOpened.entry = true
-    if case .found(let place) = walk.end, place.entry.isFolder { hasOpened.folder = true }
+    if case .found(let step) = walk.end, step.entry.isFolder { hasOpened.folder = true }
   }
 
   /// Makes the entries of a walk that leaves the tree again, for any call.
   func prepare(toPass walk: ProcWalk) {
-    for place in walk.steps {
-      guard Self.ownLinks.contains(where: { place.path == "/proc/\($0)" }) else {
-        make(place)
+    for step in walk.steps {
+      guard Self.ownLinks.contains(where: { step.path == "/proc/\($0)" }) else {
+        make(step)
         continue
       }
-      if case .link(let target) = place.entry, place.path == "/proc/self" {
+      if case .link(let target) = step.entry, step.path == "/proc/self" {
         link("/proc/.self/task", to: "../\(target)/task")
       }
     }
@@ -104,20 +105,20 @@ final class ProcMount {
   /// A link that the program has put there would lead us to the machine's own files.
   private func isInside(_ path: String) -> Bool { !view.passesLink(FileTree.folder(of: path)) }
 
-  private func make(_ place: ProcWalk.Place) {
-    guard isInside(place.path) else { return }
+  private func make(_ step: ProcWalk.ResolvedEntry) {
+    guard isInside(step.path) else { return }
     let isNew: Bool
-    switch place.entry {
-    case .folder: isNew = mkdir(prefix + place.path, 0o755) == 0
-    case .link(let target): isNew = link(place.path, to: target)
-    case .magicLink(let real, _, _): isNew = link(place.path, to: "\(Self.real)/\(real)")
+    switch step.entry {
+    case .folder: isNew = mkdir(prefix + step.path, 0o755) == 0
+    case .link(let target): isNew = link(step.path, to: target)
+    case .magicLink(let real, _, _): isNew = link(step.path, to: "\(Self.real)/\(real)")
     case .file(let read, _):
       // Each open file has an inode of its own, so that no other reader changes what it is in the middle of.
-      isNew = unlink(prefix + place.path) != 0
-      let file: Descriptor? = Descriptor.open(prefix + place.path, flags: O_WRONLY | O_CREAT)
+      isNew = unlink(prefix + step.path) != 0
+      let file: Descriptor? = Descriptor.open(prefix + step.path, flags: O_WRONLY | O_CREAT)
       file?.put(read(), at: 0)
     }
-    if isNew { made.append(place.path) }
+    if isNew { made.append(step.path) }
   }
 
   /// Returns whether the name is new.

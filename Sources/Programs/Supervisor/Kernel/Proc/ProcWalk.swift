@@ -6,7 +6,7 @@ import OrreryPlatform
 /// The resolution of an absolute path that may lead through a node's `/proc` or `/sys`.
 struct ProcWalk {
   /// An entry, and its path without links.
-  struct Place {
+  struct ResolvedEntry {
     let path: String
     let entry: ProcEntry
 
@@ -20,15 +20,15 @@ struct ProcWalk {
     var entries: [DirectoryFile.Entry]? {
       guard case .folder(let list, _) = entry else { return nil }
       let parent: String = "/" + FileTree.folder(of: path).dropFirst()
-      let all: [(name: String, place: Place)] =
-        [(".", self), ("..", Place(path: parent, entry: entry))]
-        + list().map { ($0, Place(path: "\(path)/\($0)", entry: $1)) }
+      let all: [(name: String, resolved: ResolvedEntry)] =
+        [(".", self), ("..", ResolvedEntry(path: parent, entry: entry))]
+        + list().map { ($0, ResolvedEntry(path: "\(path)/\($0)", entry: $1)) }
       return all.map { (Array($0.utf8), $1.inode, UInt8($1.entry.mode >> 12)) }
     }
   }
 
   enum End {
-    case found(Place)
+    case found(ResolvedEntry)
     /// At a real file; the number is that of a simulated socket behind a magic link.
     case outside(socket: Int?)
     case missing(path: String)
@@ -36,7 +36,7 @@ struct ProcWalk {
   }
 
   /// The entries that it has passed, in order.
-  private(set) var steps: [Place] = []
+  private(set) var steps: [ResolvedEntry] = []
   private(set) var end: End = .outside(socket: nil)
 
   /// `root` has only `proc` and `sys`; a link at the end is followed if `follows` is set or a slash comes after it.
@@ -48,9 +48,9 @@ struct ProcWalk {
     let parts = { (path: String) in path.split(separator: "/").reversed().map(String.init) }
     var ahead: [String] = (path.hasSuffix("/") ? ["."] : []) + parts(path)
     // The folders that it is in; nil for a real one.
-    var trail: [Place?] = []
+    var trail: [ResolvedEntry?] = []
     while let name = ahead.popLast() {
-      let folder: Place? = trail.last ?? Place(path: "", entry: root)
+      let folder: ResolvedEntry? = trail.last ?? ResolvedEntry(path: "", entry: root)
       guard folder?.entry.isFolder != false else { return .belowFile }
       if name == ".." { _ = trail.popLast() }
       if name == ".." || name == "." { continue }
@@ -61,17 +61,17 @@ struct ProcWalk {
         trail.append(nil)
         continue
       }
-      let place = Place(path: "\(folder.path)/\(name)", entry: entry)
-      steps.append(place)
+      let resolved = ResolvedEntry(path: "\(folder.path)/\(name)", entry: entry)
+      steps.append(resolved)
       switch entry {
       case .link(let target) where follows || !ahead.isEmpty: ahead += parts(target)
       case .magicLink(_, _, let socket) where follows || !ahead.isEmpty:
         return .outside(socket: ahead.isEmpty ? socket : nil)
-      default: trail.append(place)
+      default: trail.append(resolved)
       }
     }
-    guard let last = trail.last, let place = last else { return .outside(socket: nil) }
-    return .found(place)
+    guard let last = trail.last, let resolved = last else { return .outside(socket: nil) }
+    return .found(resolved)
   }
 }
 #endif

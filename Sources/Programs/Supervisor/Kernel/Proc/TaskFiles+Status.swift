@@ -24,18 +24,19 @@ extension TaskFiles {
       $0 <= 32
     }
     var fields: [String] = Array(repeating: "0", count: 53)
-    for place in Self.passedFields.joined() where place - 2 < real.count {
-      fields[place] = String(decoding: real[place - 2], as: UTF8.self)
+    for index in Self.passedFields.joined() where index - 2 < real.count {
+      fields[index] = String(decoding: real[index - 2], as: UTF8.self)
     }
     let memory: MemoryMap.Totals = MemoryMap.totals(of: process, in: tree)
-    let start: Int64 = (thread?.traits.start ?? process.traits.start) ?? tree.kernel.procMount.start
+    let start: RawInstant =
+      (thread?.traits.start ?? process.traits.start) ?? tree.kernel.procMount.start
     let made: KeyValuePairs<Int, Int> = [
       4: Int(parent), 5: Int(process.group), 6: Int(process.session), 8: -1, 9: 0x40_0000,
       14: Int(processorTime) / ProcessTimes.tick, 20: max(1, threads.count),
       22: Int(start) / ProcessTimes.tick, 23: memory.size, 24: memory.resident / Machine.pageSize,
       39: thread.map(tree.machine.processor) ?? 0,
     ]
-    for (place, value) in made { fields[place] = String(value) }
+    for (index, value) in made { fields[index] = String(value) }
     let niceness: Int = thread?.traits.niceness ?? 0
     (fields[18], fields[19]) = (String(20 + niceness), String(niceness))
     fields[3] = String(state.prefix(1))

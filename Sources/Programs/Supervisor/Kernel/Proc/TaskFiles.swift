@@ -31,7 +31,7 @@ struct TaskFiles {
   var name: [UInt8] {
     thread?.givenName ?? ProcessFile("comm", of: realIdentifier).bytes.dropLast()
   }
-  var processorTime: Int64 {
+  var processorTime: RawDuration {
     (isOfProcess ? nil : thread)?.traits.processorTime ?? process.traits.processorTime
   }
 
@@ -102,8 +102,8 @@ struct TaskFiles {
 
   private var namespaceLinks: ProcEntry.Listing {
     guard !process.hasEnded else { return [] }
-    return Self.namespaces.enumerated().map { place, name in
-      let text: String = "\(name):[\(4_026_531_835 + place)]"
+    return Self.namespaces.enumerated().map { index, name in
+      let text: String = "\(name):[\(4_026_531_835 + index)]"
       return (name, .magicLink(real: "\(realIdentifier)/ns/\(name)", text: { text }, socket: nil))
     }
   }

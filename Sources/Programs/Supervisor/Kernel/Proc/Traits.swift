@@ -5,8 +5,8 @@ import OrreryPlatform
 /// What only `/proc` and the calls about processors tell of a thread.
 struct ThreadTraits {
   /// When it began, by the monotonic clock; nil for the first thread of a program.
-  var start: Int64?
-  var processorTime: Int64 = 0
+  var start: RawInstant?
+  var processorTime: RawDuration = 0
   /// A bit for each processor that it may run on, if the node has that.
   var affinity: UInt64 = .max
   var niceness: Int = 0
@@ -16,8 +16,8 @@ struct ThreadTraits {
 
 /// The same of a process.
 struct ProcessTraits {
-  var start: Int64?
-  var processorTime: Int64 = 0
+  var start: RawInstant?
+  var processorTime: RawDuration = 0
   var outOfMemoryAdjustment: Int = 0
   var coreDumpFilter: Int = 0x33
   /// The user who has logged in; the greatest value stands for none.
@@ -35,7 +35,7 @@ struct ProcessTraits {
 
 extension TracedThread {
   /// Takes what a new thread or process has from the thread that made it.
-  func inheritTraits(from parent: TracedThread, at now: Int64) {
+  func inheritTraits(from parent: TracedThread, at now: RawInstant) {
     traits = parent.traits
     (traits.start, traits.processorTime) = (now, 0)
     guard process !== parent.process else { return }

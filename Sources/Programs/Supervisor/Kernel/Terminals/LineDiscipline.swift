@@ -13,7 +13,7 @@ struct TerminalSettings: BitwiseCopyable {
   ]
 
   /// A special character such as `VINTR`; zero switches one off.
-  subscript(place: Int32) -> UInt8 { characters[Int(place)] }
+  subscript(index: Int32) -> UInt8 { characters[Int(index)] }
 
   func has(_ flags: Int32) -> Bool { local & flags == flags }
 }

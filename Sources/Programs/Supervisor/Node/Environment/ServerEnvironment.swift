@@ -74,11 +74,11 @@ package enum ServerEnvironment {
 
   /// The limits that this process cannot raise to a node's usual ones.
   package static var limits: [(name: String, text: String)] {
-    var (found, place): ([(name: String, text: String)], Int32) = ([], 0)
+    var (found, index): ([(name: String, text: String)], Int32) = ([], 0)
     var (usual, granted): (UInt, UInt) = (0, 0)
-    while let name = orrery_node_limit(place, &usual, &granted) {
+    while let name = orrery_node_limit(index, &usual, &granted) {
       if granted < usual { found.append((String(cString: name), "\(granted)")) }
-      place += 1
+      index += 1
     }
     return found
   }

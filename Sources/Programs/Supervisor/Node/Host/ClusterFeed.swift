@@ -7,11 +7,11 @@ package final class ClusterFeed: Sendable {
   /// Where a run stands.
   package struct Status: Equatable, Sendable {
     /// The time of the programs' clocks.
-    package let time: Int64
+    package let time: RawInstant
     /// That time in words, and what the nodes wait for.
     package let text: String
 
-    package init(time: Int64, text: String) { (self.time, self.text) = (time, text) }
+    package init(time: RawInstant, text: String) { (self.time, self.text) = (time, text) }
   }
 
   private let board: Mutex<(isAsked: Bool, status: Status?)> = Mutex((false, nil))

@@ -26,7 +26,7 @@ struct Container {
     layout = written
     try placeMounts(of: written)
     let start: String = written.directory ?? image.settings.directory ?? ""
-    if start.contains(where: { $0 != "/" && $0 != "." }) { directory = try place(start) }
+    if start.contains(where: { $0 != "/" && $0 != "." }) { directory = try mountPath(start) }
     let used: [String] = volumes + layout.temporary + layout.placements.map(\.path) + [directory]
     layout.yielded = Self.yielding.filter { folder in
       root.status(of: folder) != nil
@@ -39,15 +39,16 @@ struct Container {
   private mutating func placeMounts(of written: NodeLayout) throws(ImageError) {
     for (index, old) in written.placements.enumerated() {
       layout.placements[index] = .init(
-        path: try place(old.path), source: old.source, content: old.content)
+        path: try mountPath(old.path), source: old.source, content: old.content)
     }
     for index in layout.shared.indices {
-      layout.shared[index].path = try place(layout.shared[index].path)
+      layout.shared[index].path = try mountPath(layout.shared[index].path)
     }
-    layout.temporary = try written.temporary.map(place)
-    layout.readOnly = try written.readOnly.map(place)
+    layout.temporary = try written.temporary.map(mountPath)
+    layout.readOnly = try written.readOnly.map(mountPath)
     let declared: [String] = (image.settings.volumes ?? [:]).keys.filter { !$0.hasPrefix("/sys/") }
-    volumes = Set(try (written.disk + declared).map(place)).subtracting(layout.temporary).sorted()
+    volumes = Set(try (written.disk + declared).map(mountPath)).subtracting(layout.temporary)
+      .sorted()
     layout.disk = volumes.filter { path in
       !volumes.contains { $0 != path && path.isPath(within: $0) }
     }
@@ -55,7 +56,7 @@ struct Container {
     layout.unshared = volumes.filter { !shared.contains($0) && shared.contains(where: $0.isPath) }
   }
 
-  private func place(_ path: String) throws(ImageError) -> String {
+  private func mountPath(_ path: String) throws(ImageError) -> String {
     let names: [String] = path.utf8.split(separator: 47).map(FileName.text).filter { $0 != "." }
     guard path.utf8.count < 1_024, !names.contains(".."), !path.utf8.contains(0),
       case let found = root.resolved("/" + names.joined(separator: "/")), !found.isEmpty,

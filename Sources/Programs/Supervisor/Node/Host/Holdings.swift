@@ -27,7 +27,7 @@ package struct Holdings: Sendable {
 
 extension ServerHost {
   /// Of each living process, without those of commands.
-  func holdings(at now: Int64) -> [Holdings] {
+  func holdings(at now: RawInstant) -> [Holdings] {
     #if os(Linux)
     if let kernel = (self as? Host)?.program?.kernel, kernel.failure == nil {
       return kernel.table.oneThreadOfEachProcess.filter { $0.process.traits.command == nil }
@@ -40,9 +40,10 @@ extension ServerHost {
 
 #if os(Linux)
 extension Holdings {
-  private static let longestSleep: Int64 = 5_000_000_000
+  /// A thread that wakes within this time counts as sleeping in a loop; heartbeats are seldom further apart.
+  private static let longestSleep: RawDuration = 5_000_000_000
 
-  fileprivate init(seenBy thread: TracedThread, in table: ProcessTable, at now: Int64) {
+  fileprivate init(seenBy thread: TracedThread, in table: ProcessTable, at now: RawInstant) {
     let own: TracedProcess = thread.process
     self.init(process: own.virtualIdentifier)
     for case let file as SocketFile in own.files.all.values {
@@ -63,7 +64,7 @@ extension Holdings {
     counts[Kind.children.rawValue] = table.processes.count { $0.parent === own && table.exists($0) }
     for other in table.threads where other.process === own {
       counts[Kind.threads.rawValue] += 1
-      guard let call = other.call, call.deadline ?? .max <= now + Self.longestSleep else {
+      guard let call = other.call, call.deadline?.raw ?? .max <= now + Self.longestSleep else {
         continue
       }
       let isEmptySelect: Bool =

@@ -15,7 +15,7 @@ extension Host {
   func attachCapture() {
     capture?.secrets = plan.secrets
     capture?.volumes.paths.formUnion(volumes.map(\.path))
-    (stack.capture, disk.capture) = (capture, capture?.disk(of: place))
+    (stack.capture, disk.capture) = (capture, capture?.disk(of: nodeIndex))
   }
 
   /// Nil unless it is a datagram of a run that is captured.
@@ -30,7 +30,7 @@ extension Host {
         guard path.hasSuffix(".xml"), status.isRegular, let file = disk[status] else {
           return false
         }
-        return file.isWritten && file.user ?? place == place
+        return file.isWritten && file.user ?? nodeIndex == nodeIndex
       }.map { path, _ in disk.real(path) }
     }
     let originals: OriginalFiles = self.originals
@@ -52,14 +52,14 @@ extension ProgramStep {
     for line in output + commandOutput.map(\.line) {
       unmaskedLines[secrets.masking(line), default: []].append(line)
     }
-    for (place, line) in errors.enumerated() {
-      errors[place].text = secrets.masking(line.text)
-      if errors[place].text != line.text {
-        unmaskedLines[errors[place].text, default: []].append(line.text)
+    for (index, line) in errors.enumerated() {
+      errors[index].text = secrets.masking(line.text)
+      if errors[index].text != line.text {
+        unmaskedLines[errors[index].text, default: []].append(line.text)
       }
     }
-    for case (let place, (_, .wrote(let line))) in commandEvents.enumerated() {
-      commandEvents[place].event = .wrote(secrets.masking(line))
+    for case (let index, (_, .wrote(let line))) in commandEvents.enumerated() {
+      commandEvents[index].event = .wrote(secrets.masking(line))
     }
   }
 }

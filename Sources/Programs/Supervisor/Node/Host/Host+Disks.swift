@@ -40,7 +40,7 @@ extension Host {
   }
 
   /// The disk that journals a path without links, and what that calls it.
-  func diskPlace(of path: String) -> (disk: NodeDisk, name: String)? {
+  func diskEntry(of path: String) -> (disk: NodeDisk, name: String)? {
     if let (mount, name) = mount(at: path) {
       return name == mount.volume.path ? nil : (mount.volume.disk, name)
     }
@@ -94,23 +94,23 @@ extension Host {
       layer.prepare(for: disk, on: disk)
       losses.append(layer.losePower(by: draw.purpose(3), tears: tears))
     }
-    for (place, volume) in volumes.enumerated() {
-      losses.append(volume.losePower(of: self, by: draw.purpose(4 + UInt64(place)), tears: tears))
+    for (index, volume) in volumes.enumerated() {
+      losses.append(volume.losePower(of: self, by: draw.purpose(4 + UInt64(index)), tears: tears))
     }
     for mount in mounts { mount.client?.forgetAll() }
     return (losses.flatMap(\.items), losses.contains { $0.isTorn })
   }
 
   /// An NFS volume rots with its server, and not with its clients.
-  func flipBit(at place: UInt64) -> String? {
+  func flipBit(at position: UInt64) -> String? {
     hasMetDiskFault = true
     let shared: [SharedVolume] =
       volumes.filter { $0.server == nil }
-      + (commons?.volumes.filter { $0.server?.node == self.place } ?? [])
+      + (commons?.volumes.filter { $0.server?.node == nodeIndex } ?? [])
     let all: [NodeDisk] = ownDisks + shared.map(\.disk)
-    let first: Int = Int(place >> 8) % all.count
+    let first: Int = Int(position >> 8) % all.count
     for disk in all[first...] + all[..<first] {
-      if let name = disk.flipBit(at: place) { return name }
+      if let name = disk.flipBit(at: position) { return name }
     }
     return nil
   }

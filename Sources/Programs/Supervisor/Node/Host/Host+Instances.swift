@@ -11,24 +11,24 @@ struct Instances {
   var number: Int = 0
   var old: SupervisedProgram?
   /// When that has to run without input.
-  var oldWake: Int64?
+  var oldWake: RawInstant?
   /// When both next try the file locks for which they wait.
-  var nextLockPoll: Int64 = 0
+  var nextLockPoll: RawInstant = 0
   var arePaused: Bool = false
 }
 
 extension Host {
   /// Neither kernel hears when the other instance releases a file lock.
-  private static let lockPollInterval: Int64 = 20_000_000
+  private static let lockPollInterval: RawDuration = 20_000_000
 
   var hostname: String {
     layout.hostname ?? NameZone.hostname(ofNode: name, instance: instances.number)
   }
 
   /// When a process has to run without input.
-  var processWake: Int64 {
+  var processWake: RawInstant {
     guard !instances.arePaused else { return .max }
-    let own: Int64 = program == nil ? .max : programWake ?? .max
+    let own: RawInstant = program == nil ? .max : programWake ?? .max
     guard instances.old != nil else { return own }
     return min(own, instances.oldWake ?? .max, localState.hasLocked ? instances.nextLockPoll : .max)
   }
@@ -50,7 +50,7 @@ extension Host {
     collectKeys(at: ownKeyLogs, into: capture)
     guard instances.old == nil else { return }
     stack.addresses.dropOwn()
-    capture?.note(.down, of: place)
+    capture?.note(.down, of: nodeIndex)
   }
 
   /// Makes the program the old instance, so that another can start.
@@ -59,7 +59,7 @@ extension Host {
     (instances.old, instances.oldWake) = (program.take(), programWake.take())
     instances.number += 1
     stack.instance += 1
-    guard let path = files.layer?.place(ofSetting: "hostname"),
+    guard let path = files.layer?.path(ofSetting: "hostname"),
       FileTree.status(of: path)?.isRegular == true,
       let file = Descriptor.open(path, flags: O_RDWR | O_NOFOLLOW)
     else { return }
@@ -80,7 +80,7 @@ extension Host {
   }
 
   /// Runs the old instance, whose output joins that of the program.
-  func runOldInstance(at now: Int64, wallClock: Int64, into step: inout HostStep) {
+  func runOldInstance(at now: RawInstant, wallClock: RawInstant, into step: inout HostStep) {
     guard let old = instances.old, !instances.arePaused else { return }
     if localState.hasLocked, instances.nextLockPoll <= now {
       instances.nextLockPoll = now + Self.lockPollInterval

@@ -3,7 +3,7 @@ import OrreryPlatform
 
 /// How a command starts on a node.
 extension Host {
-  var limits: ProgramLimits { plan.limits(ofNode: place) }
+  var limits: ProgramLimits { plan.limits(ofNode: nodeIndex) }
 
   func plannedLaunch(of command: ServerCommand) -> Launch {
     let home: String? = container?.directory ?? layout.workspace

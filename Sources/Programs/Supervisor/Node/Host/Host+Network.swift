@@ -8,22 +8,22 @@ extension Host: NetworkFaultTarget {
   /// What makes a comment of a line in `/etc/hosts` while its name is to fail.
   private static let hidingMark: [UInt8] = Array("#dns-failure ".utf8)
   /// How long a reader of loopback takes to wake, so that it sees a reply together with the FIN behind it.
-  private static let wakeUpTime: Int64 = 5_000
+  private static let wakeUpTime: RawDuration = 5_000
 
   func begin(_ fault: ConnectionFault) {
     middlebox.orders.append(Middlebox.Order(fault: fault))
   }
 
   func end(_ fault: ConnectionFault) {
-    guard let place = middlebox.orders.firstIndex(where: { $0.fault == fault }) else { return }
-    middlebox.orders.remove(at: place)
+    guard let index = middlebox.orders.firstIndex(where: { $0.fault == fault }) else { return }
+    middlebox.orders.remove(at: index)
   }
 
   var holdsResponse: Bool { middlebox.holdsResponse }
 
   func releaseResponses() { middlebox.endsDelays = true }
 
-  func receive(_ segment: Segment, at now: Int64) {
+  func receive(_ segment: Segment, at now: RawInstant) {
     stack.now = now
     guard segment.kind != .fileCall else { return receive(fileCall: segment, at: now) }
     guard segment.kind.hasPorts else { return deliver(segment) }
@@ -38,7 +38,7 @@ extension Host: NetworkFaultTarget {
     let isPublished: Bool = stack.deliver(segment)?.published != nil
     if program != nil { capturedFlow(of: segment)?.receive(datagram: segment.payload) }
     guard stack.changes != before else { return }
-    let planned: Int64 = programWake ?? .max
+    let planned: RawInstant = programWake ?? .max
     wakeProgram()
     if isPublished { programWake = min(planned, stack.now + Self.wakeUpTime) }
   }
@@ -66,7 +66,7 @@ extension Host: NetworkFaultTarget {
   ///
   /// The file is changed in place, which an overlay shows at once. Lines that Orrery has not written stay.
   func hideFailingNames() {
-    guard let path = files.layer?.place(ofSetting: "hosts"),
+    guard let path = files.layer?.path(ofSetting: "hosts"),
       FileTree.status(of: path)?.isRegular == true,
       let file = Descriptor.open(path, flags: O_RDWR | O_NOFOLLOW)
     else { return }

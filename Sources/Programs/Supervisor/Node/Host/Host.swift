@@ -29,14 +29,14 @@ final class Host: ServerHost {
   /// The first file in its layer that it has synced, or else the first that it has written.
   var strayData: StrayData?
   var hasMetDiskFault: Bool = false
-  let place: Int
+  let nodeIndex: Int
   let plan: HostPlan
   let instruments: Instruments
   /// The branch that has restored it from a snapshot, if any.
   weak var branch: Branch?
   var program: SupervisedProgram?
   /// When the program has to run without input; zero if it has some.
-  var programWake: Int64?
+  var programWake: RawInstant?
   var instances: Instances = Instances()
   var localState: LocalState = LocalState()
   var descriptorLimit: DescriptorLimit = DescriptorLimit()
@@ -54,28 +54,29 @@ final class Host: ServerHost {
   var capture: RunCapture? { didSet { attachCapture() } }
 
   init(
-    _ place: Int, of plan: HostPlan, user: String, running container: Container?,
+    _ nodeIndex: Int, of plan: HostPlan, user: String, running container: Container?,
     in sandbox: Sandbox, at commons: Commons?, seed: UInt64, instruments: Instruments
   ) {
     self.commons = commons
     self.instruments = instruments
     self.container = container
     credentials = container?.credentials ?? Credentials(of: user == "root" ? 0 : 1_000)
-    (self.place, self.plan, name, userName) = (place, plan, plan.names[place], user)
+    (self.nodeIndex, self.plan, name, userName) = (nodeIndex, plan, plan.names[nodeIndex], user)
     (self.sandbox, annex) = (sandbox, sandbox.directories.directory(of: name + ".host"))
     for folder in ["out", "aside"] { mkdir("\(annex)/\(folder)", 0o755) }
     FileTree.write("", to: "\(annex)/out/assertions.jsonl")
     symlink("assertions.jsonl", "\(annex)/out/sdk.jsonl")
-    let own: UInt64 = Randomness(seed: seed).draw(.nodeChoice, UInt64(place)).bits
+    let own: UInt64 = Randomness(seed: seed).draw(.nodeChoice, UInt64(nodeIndex)).bits
     (middlebox, nameView) = (
-      Middlebox(names: plan.names, secrets: plan.secrets), NameView(ofNode: place, in: plan.zone)
+      Middlebox(names: plan.names, secrets: plan.secrets),
+      NameView(ofNode: nodeIndex, in: plan.zone)
     )
-    trust = NodeTrust(ofNode: place, in: plan, at: annex + "/tls")
-    failpoints = Failpoints(of: place, in: plan.breakpoints, seed: own)
-    stalls = NodeStalls(of: place, in: plan.breakpoints, seed: seed)
-    stack = NetworkStack(node: place, of: plan.zone, seeing: nameView, seed: own)
+    trust = NodeTrust(ofNode: nodeIndex, in: plan, at: annex + "/tls")
+    failpoints = Failpoints(of: nodeIndex, in: plan.breakpoints, seed: own)
+    stalls = NodeStalls(of: nodeIndex, in: plan.breakpoints, seed: seed)
+    stack = NetworkStack(node: nodeIndex, of: plan.zone, seeing: nameView, seed: own)
     files = NodeFiles(
-      container?.layout ?? (plan.layouts.isEmpty ? NodeLayout() : plan.layouts[place]),
+      container?.layout ?? (plan.layouts.isEmpty ? NodeLayout() : plan.layouts[nodeIndex]),
       in: annex + "/volumes",
       over: sandbox.base, of: container, as: credentials.users.real)
     let root: String = sandbox.directories.directory(of: name)
@@ -164,13 +165,13 @@ final class Host: ServerHost {
     if container != nil, commons != nil, layerDisk == nil, let layer = files.layer {
       layerDisk = LayerDisk(of: layer, beside: disk, isExt4: plan.isExt4)
     }
-    for mount in mounts { mount.volume.noteStart(ofNode: place) }
+    for mount in mounts { mount.volume.noteStart(ofNode: nodeIndex) }
     if nameView.hasFaults { hideFailingNames() }
     trust?.noteBundles(namedIn: (image?.settings.environment ?? []) + command.environment)
     program = try SupervisedProgram(
       plannedLaunch(of: command), seed: seed, switching: plan.switching, on: self)
     programWake = 0
-    capture?.note(.starting, of: place)
+    capture?.note(.starting, of: nodeIndex)
     disk.observe = { [unowned self] in program?.kernel.reachFileChange(by: $0) }
     for own in ownDisks { FileHolders.watch(own) { [unowned self] in [self] } }
     noteLackOfDescriptors()
@@ -179,7 +180,7 @@ final class Host: ServerHost {
   func endBoot(drawingFrom seed: UInt64?) {
     failpoints.hasBooted = true
     guard let seed else { return }
-    let draw: Draw = Randomness(seed: seed).draw(.future, UInt64(place))
+    let draw: Draw = Randomness(seed: seed).draw(.future, UInt64(nodeIndex))
     failpoints.drawAnew(from: draw.purpose(1).bits)
     stalls.drawAnew(from: seed, by: plan.breakpoints)
     program?.kernel.randomness.drawAnew(from: draw.purpose(2).bits)
@@ -193,7 +194,7 @@ final class Host: ServerHost {
 
   func isListening(on port: UInt16) -> Bool { stack.isListening(on: port) }
 
-  func run(at now: Int64, wallClock: Int64) -> HostStep {
+  func run(at now: RawInstant, wallClock: RawInstant) -> HostStep {
     var (step, syncsBefore) = (HostStep(), syncs.count)
     (stack.now, disk.time, disk.hasChanged) = (now, (now, wallClock), false)
     prepareSideDisks()
@@ -220,13 +221,13 @@ final class Host: ServerHost {
       of: stack, hasWritten: disk.hasChanged, isSyncing: syncs.isBusy)
     for segment in step.segments { capturedFlow(of: segment)?.send(datagram: segment.payload) }
     if stack.changes != before { wakeProgram() }
-    let wake: Int64 = min(
+    let wake: RawInstant = min(
       processWake, stack.deadline ?? .max, middlebox.deadline,
       disks.compactMap(\.writeBackTime).min() ?? .max, sendShared(from: &step, at: now))
     step.program.wake = wake == .max ? nil : max(wake, now)
     (step.hasWritten, step.sync) = (disk.hasChanged, syncs.count > syncsBefore ? syncs.count : nil)
     step.setbacks = takeSetbacks()
-    (step.disk, step.localState) = (DiskActivity(takingFrom: disks, ofNode: place), localState)
+    (step.disk, step.localState) = (DiskActivity(takingFrom: disks, ofNode: nodeIndex), localState)
     return step
   }
 
@@ -248,7 +249,8 @@ final class Host: ServerHost {
     nameView.forget()
     let old: NetworkStack = stack
     middlebox.losePower()
-    stack = NetworkStack(node: place, of: plan.zone, seeing: nameView, seed: draw.purpose(1).bits)
+    stack = NetworkStack(
+      node: nodeIndex, of: plan.zone, seeing: nameView, seed: draw.purpose(1).bits)
     (stack.limits, stack.addresses) = (old.limits, old.addresses)
     joinCommons()
     attachCapture()

@@ -23,7 +23,7 @@ extension ServerHost {
     case .signalOldInstance(let signal): host.asOldInstance { send(signal) }
     case .killOldInstance:
       host.instances.old.take()?.kill()
-      if host.program == nil { host.capture?.note(.down, of: host.place) }
+      if host.program == nil { host.capture?.note(.down, of: host.nodeIndex) }
       host.wakeProgram()
     }
     #endif

@@ -22,10 +22,10 @@ final class NodeFiles {
     self.container = container
     (self.volumes, self.base, self.user) = (volumes, base, user)
     var own: NodeLayout = layout
-    for (place, inline) in layout.placements.enumerated() {
+    for (index, inline) in layout.placements.enumerated() {
       guard let content = inline.content else { continue }
-      own.placements[place] = NodeLayout.Placement(path: inline.path, source: "\(volumes).\(place)")
-      FileTree.write(content, to: own.placements[place].source)
+      own.placements[index] = NodeLayout.Placement(path: inline.path, source: "\(volumes).\(index)")
+      FileTree.write(content, to: own.placements[index].source)
     }
     self.layout = own
     clear()

@@ -15,7 +15,7 @@ package struct ProgramSurvey: Sendable {
   /// Whether the first thread of every process waits without a timeout.
   package var waitsForEver: Bool = true
   /// The nanoseconds until the latest timeout; the housekeeping threads of runtimes, in futexes, do not count.
-  package var longestWait: Int64 = 0
+  package var longestWait: RawDuration = 0
   /// How many bytes it has written to its log and its assertions.
   package var output: Int = 0
   /// What it has logged since the last line break.
@@ -88,7 +88,7 @@ extension ProgramSurvey {
       let isFirst: Bool = thread.identifier == thread.process.identifier
       if isFirst { waitsForEver = false }
       if isFirst || call.row.name != "futex" {
-        longestWait = max(longestWait, deadline - kernel.clock.now)
+        longestWait = max(longestWait, (deadline - kernel.clock.now).count)
       }
     }
   }
@@ -97,7 +97,7 @@ extension ProgramSurvey {
 extension Host {
   fileprivate func captureWaits(of scope: ProcessScope, in kernel: SimulatedKernel) {
     guard let capture else { return }
-    var waits: CapturedWaits = CapturedWaits(of: place, at: capture.stamp())
+    var waits: CapturedWaits = CapturedWaits(of: nodeIndex, at: capture.stamp())
     for process in kernel.table.processes where scope.covers(command: process.traits.command) {
       for case let file as SocketFile in process.files.all.values {
         waits.connections += [file.socket.connection?.captured(at: stack.now)].compactMap(\.self)
@@ -133,7 +133,7 @@ extension TracedProcess {
   /// it enables Python's `faulthandler`, which answers SIGABRT.
   fileprivate var tracebackSignal: Int32? {
     let caught: UInt64 = ProcessFile("status", of: identifier).signalSets(["SigCgt"])[0]
-    let choices: [Int32] = CodePlace.isInterpreter(identifier) ? [SIGABRT, SIGINT] : [SIGQUIT]
+    let choices: [Int32] = CodeLocation.isInterpreter(identifier) ? [SIGABRT, SIGINT] : [SIGQUIT]
     return choices.first { caught >> ($0 - 1) & 1 == 1 }
   }
 }

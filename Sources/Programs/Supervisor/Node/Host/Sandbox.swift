@@ -65,8 +65,8 @@ final class Sandbox {
 
   /// A relative link out of `/scenario` would lead elsewhere than on the machine, so an absolute one covers it.
   private func coverOutwardLinks() {
-    for (place, link) in outwardLinks.relative.enumerated() {
-      let cover: String = "\(directories.directory(of: "links"))/\(place)"
+    for (index, link) in outwardLinks.relative.enumerated() {
+      let cover: String = "\(directories.directory(of: "links"))/\(index)"
       symlink(link.target, cover)
       shared.append((cover, NodePaths.scenario + link.path, orrery_link))
     }

@@ -12,7 +12,7 @@ package struct ProcessSummary: Sendable {
   /// Its arguments with spaces between them, or the title that it has put in their place.
   package let commandLine: String
   /// The nanoseconds since it began, or since input last ended a wait of it.
-  package let idleTime: Int64
+  package let idleTime: RawDuration
   /// Whether it computes, sleeps, syncs a file or waits on one connection, none of which is a wait for work.
   package let isOccupied: Bool
 }
@@ -115,7 +115,7 @@ extension ProcessSummary {
       ProcessFile("cmdline", of: process.identifier).bytes
     )
     .split { $0 == 0 || $0 == UInt8(ascii: " ") }
-    let since: Int64 = process.lastInput ?? process.traits.start ?? 0
+    let since: RawInstant = process.lastInput ?? process.traits.start ?? 0
     self.init(
       identifier: process.virtualIdentifier, isMain: process.parent == nil,
       commandLine: words.map { String(decoding: $0, as: UTF8.self) }.joined(separator: " "),

@@ -48,7 +48,7 @@ package struct HostPlan: Hashable, Sendable {
   /// Whether short sleeps in a row grow longer.
   package var hasTimerSlack: Bool = false
   /// What the wall clocks show when the boot begins, in nanoseconds since 1970.
-  package var epoch: Int64 = CalendarTime.usual.nanoseconds
+  package var epoch: RawInstant = CalendarTime.usual.nanoseconds
   package var mocks: [MockPlan] = []
 
   package init() {}
@@ -131,10 +131,10 @@ package protocol ServerHost: NetworkFaultTarget {
   /// Tells it that faults can strike from now on; after a boot that several seeds share, it gets a seed of its own.
   func endBoot(drawingFrom seed: UInt64?)
   func feed(_ line: String)
-  func receive(_ segment: Segment, at now: Int64)
+  func receive(_ segment: Segment, at now: RawInstant)
   /// Ends the syncs up to a number.
   func finishSyncs(through number: Int)
-  func run(at now: Int64, wallClock: Int64) -> HostStep
+  func run(at now: RawInstant, wallClock: RawInstant) -> HostStep
   func isListening(on port: UInt16) -> Bool
 
   /// Kills the program and the kernel, and undoes unsynced changes; returns a clause for each.
@@ -142,7 +142,7 @@ package protocol ServerHost: NetworkFaultTarget {
   func setDisk(isFull: Bool, failureDropsPages: Bool?)
   /// How many calls a fault has failed with ENOSPC, and with EIO, so far.
   var diskErrors: (full: Int, failed: Int) { get }
-  func flipBit(at place: UInt64) -> String?
+  func flipBit(at position: UInt64) -> String?
 }
 
 extension HostPlan {
@@ -152,11 +152,11 @@ extension HostPlan {
   {
     #if os(Linux)
     var containers: [Container?] = names.map { _ in nil }
-    for (place, layout) in layouts.enumerated() {
+    for (nodeIndex, layout) in layouts.enumerated() {
       guard let name = layout.image else { continue }
       do throws(ImageError) {
-        containers[place] = try Container(
-          of: .named(name, from: folder), as: users[place], with: layout)
+        containers[nodeIndex] = try Container(
+          of: .named(name, from: folder), as: users[nodeIndex], with: layout)
       } catch {
         throw .unusableImage("\(name): \(error)")
       }

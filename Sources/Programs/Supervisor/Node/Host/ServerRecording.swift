@@ -10,7 +10,7 @@ package final class ServerRecording: @unchecked Sendable {
   package struct Line: Sendable {
     package let node: String
     /// On the clock of the programs; nil for a line of a setup command, which has a clock of its own.
-    let time: Int64?
+    let time: RawInstant?
     package let text: String
   }
 
@@ -25,7 +25,7 @@ package final class ServerRecording: @unchecked Sendable {
     }
   }
   /// The time of the programs' clocks at which the world began; nil while the cluster starts.
-  package var lead: Int64? {
+  package var lead: RawInstant? {
     get { book.withLock { $0.lead } }
     set { book.withLock { $0.lead = newValue } }
   }
@@ -34,9 +34,10 @@ package final class ServerRecording: @unchecked Sendable {
   /// The events that programs have recorded through the control interface.
   package var operations: [UInt8] = []
   /// `HostPlan.epoch`, for the times of packets.
-  package var epoch: Int64 = CalendarTime.usual.nanoseconds
-  private let book: Mutex<(nodes: [String], lead: Int64?, lines: [Line])> = Mutex(([], nil, []))
-  private var refusals: [(place: Int, time: Int64, name: String)] = []
+  package var epoch: RawInstant = CalendarTime.usual.nanoseconds
+  private let book: Mutex<(nodes: [String], lead: RawInstant?, lines: [Line])> = Mutex(
+    ([], nil, []))
+  private var refusals: [(nodeIndex: Int, time: RawInstant, name: String)] = []
   private var capture: PacketCapture?
 
   /// What stories and pages are made of; nil unless one is wanted.
@@ -50,8 +51,8 @@ package final class ServerRecording: @unchecked Sendable {
   private var secrets: Secrets { hosts.first?.secrets ?? Secrets() }
 
   /// Takes in a log line; one of a setup command has no time.
-  package func add(_ text: String, of place: Int, at time: Int64?) {
-    let line: Line = Line(node: hosts[place].name, time: time, text: text)
+  package func add(_ text: String, of nodeIndex: Int, at time: RawInstant?) {
+    let line: Line = Line(node: hosts[nodeIndex].name, time: time, text: text)
     book.withLock { book in
       book.lines.append(line)
       if book.lines.count == 2 * Self.keptLines { book.lines.removeFirst(Self.keptLines) }
@@ -62,22 +63,24 @@ package final class ServerRecording: @unchecked Sendable {
   /// When a line was written: the seconds of the run, or those of the boot while that lasts.
   package func stamp(of line: Line) -> String { Self.stamp(of: line, after: lead) }
 
-  private static func stamp(of line: Line, after lead: Int64?) -> String {
+  private static func stamp(of line: Line, after lead: RawInstant?) -> String {
     guard let time = line.time else { return "setup" }
     return (lead == nil ? "boot+" : "") + CallLog.seconds(of: time - (lead ?? 0))
   }
 
-  package func add(refusal name: String, to place: Int, at time: Int64) {
-    refusals.append((place, time, secrets.masking(name)))
+  package func add(refusal name: String, to nodeIndex: Int, at time: RawInstant) {
+    refusals.append((nodeIndex, time, secrets.masking(name)))
   }
 
   /// A line for the first time that each node met each refusal.
   package var refused: String {
-    refusals.map { "\(CallLog.seconds(of: $0.time - (lead ?? 0))) \(nodes[$0.place]) \($0.name)\n" }
-      .joined()
+    refusals.map {
+      "\(CallLog.seconds(of: $0.time - (lead ?? 0))) \(nodes[$0.nodeIndex]) \($0.name)\n"
+    }
+    .joined()
   }
 
-  package func add(_ segment: Segment, at time: Int64) {
+  package func add(_ segment: Segment, at time: RawInstant) {
     guard capture != nil else { return }
     var masked: Segment = segment
     masked.payload = secrets.withoutWords.masking(segment.payload)
@@ -93,17 +96,19 @@ package final class ServerRecording: @unchecked Sendable {
   package var nodes: [String] { book.withLock { $0.nodes } }
 
   /// The log of the node at a place, with the seconds of the run before each line.
-  package func log(of place: Int) -> String {
+  package func log(of nodeIndex: Int) -> String {
     let (nodes, lead, lines) = book.withLock { $0 }
-    return lines.filter { $0.node == nodes[place] }
+    return lines.filter { $0.node == nodes[nodeIndex] }
       .map { "\(Self.stamp(of: $0, after: lead)) \($0.text)\n" }.joined()
   }
 
   /// The history that its test program has written.
-  package func history(of place: Int) -> [UInt8]? {
-    hosts[place].history.map { secrets.masking($0) }
+  package func history(of nodeIndex: Int) -> [UInt8]? {
+    hosts[nodeIndex].history.map { secrets.masking($0) }
   }
 
   /// Copies the files that it has changed; false if that fails.
-  package func copyFiles(of place: Int, to path: String) -> Bool { hosts[place].export(to: path) }
+  package func copyFiles(of nodeIndex: Int, to path: String) -> Bool {
+    hosts[nodeIndex].export(to: path)
+  }
 }

@@ -34,7 +34,10 @@ package final class SetupResult: @unchecked Sendable {
   }
 
   private static let all: Mutex<[SetupResult]> = Mutex([])
-  private static let timeLimit: Int64 = 600_000_000_000
+  /// How many results a process keeps; without a bound, shrinking would fill the memory with ever new clusters.
+  private static let mostKept: Int = 32
+  /// The virtual time that a setup command may take, 10 minutes; one that waits for another node never ends.
+  private static let timeLimit: RawDuration = 600_000_000_000
   /// A result with a longer log is not stored.
   private static let mostLogBytes: Int = 16 << 20
 
@@ -53,15 +56,15 @@ package final class SetupResult: @unchecked Sendable {
   package private(set) var end: ProgramFailure?
 
   /// Sees the lines of the command, at a time of its clock, unless this process has the result already.
-  package typealias Watcher = ([String], Int64) -> Void
+  package typealias Watcher = ([String], RawInstant) -> Void
 
   package static func cached(_ recipe: Recipe, instruments: Instruments, watcher: Watcher)
     -> SetupResult
   {
     all.withLock { all in
       if let known = all.first(where: { $0.recipe == recipe }) { return known }
-      // Shrinking makes ever new clusters.
-      all = all.suffix(31) + [SetupResult(recipe, instruments: instruments, watcher: watcher)]
+      let made: SetupResult = SetupResult(recipe, instruments: instruments, watcher: watcher)
+      all = all.suffix(mostKept - 1) + [made]
       return all[all.count - 1]
     }
   }
@@ -122,7 +125,7 @@ package final class SetupResult: @unchecked Sendable {
   }
 
   private func run(_ host: any ServerHost, watcher: Watcher) throws(ProgramFailure) {
-    var next: Int64? = 0
+    var next: RawInstant? = 0
     while let now = next, now <= Self.timeLimit {
       let step: HostStep = host.run(at: now, wallClock: now - Self.timeLimit)
       watcher(step.program.errors.map(\.text), now)

@@ -15,6 +15,7 @@ struct SyncQueue {
     }
 
     func end() {
+      assert(error == nil, "a sync ends once")
       let code: Int32 = finish()
       error = code
       notify.take()?(code)
@@ -31,6 +32,9 @@ struct SyncQueue {
   mutating func begin(needsDevice: Bool, finish: @escaping () -> Int32) -> Sync {
     if needsDevice { count += 1 }
     let sync: Sync = Sync(number: count, finish: finish)
+    assert(
+      !needsDevice || waiting.allSatisfy { $0.number < count },
+      "syncs wait in the order of their numbers")
     if needsDevice { waiting.append(sync) } else { sync.end() }
     return sync
   }

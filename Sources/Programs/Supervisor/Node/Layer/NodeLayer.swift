@@ -12,12 +12,12 @@ import Synchronization
 final class NodeLayer {
   static let mebibytes: Int = 512
   /// Where the root is in the namespace.
-  static let root: String = place + "/root"
+  static let root: String = mountPoint + "/root"
 
   /// A second way to a workspace in `/tmp`, which stays open when the node's own `/tmp` is mounted.
-  static let workspace: String = place + "/workspace"
+  static let workspace: String = mountPoint + "/workspace"
 
-  private static let place: String = "/sys/node"
+  private static let mountPoint: String = "/sys/node"
   /// With a mount in one of these, each of its entries gets an overlay of its own.
   private static let divisible: [String] = [
     "/home", "/opt", "/srv", "/usr", "/var", "/var/lib", "/var/log",
@@ -36,7 +36,7 @@ final class NodeLayer {
   init(over base: LayerBase, showing image: RootFolder?, as user: uid_t) throws(ProgramFailure) {
     (self.base, self.image) = (base, image)
     space = try MountSpace(
-      in: base.space, as: user, at: Self.place,
+      in: base.space, as: user, at: Self.mountPoint,
       options: "size=\(Self.mebibytes)m,nr_inodes=128k,mode=755")
     for name in ["files", "root", "work"] { FileTree.makeFolder("\(space.outside)/\(name)") }
   }
@@ -74,7 +74,7 @@ final class NodeLayer {
   }
 
   /// Where a file of `/etc` lies for this process; nil before that folder is known to be no link.
-  func place(ofSetting name: String) -> String? { isMounted ? "\(files)/etc/\(name)" : nil }
+  func path(ofSetting name: String) -> String? { isMounted ? "\(files)/etc/\(name)" : nil }
 
   /// False if something else has the name.
   private func makeFolder(_ path: String) -> Bool {
@@ -102,7 +102,7 @@ final class NodeLayer {
   private func show(_ image: RootFolder) throws(ProgramFailure) {
     let lower: String = image.path.map { #",:\"#.contains($0) ? "\\\($0)" : "\($0)" }.joined()
     let options: String = LayerBase.options(
-      lower: [lower], upper: Self.place + "/files", work: Self.place + "/work")
+      lower: [lower], upper: Self.mountPoint + "/files", work: Self.mountPoint + "/work")
     let code: Int32 = space.mount(options, at: Self.root, as: orrery_overlay)
     guard code == 0 else { throw .notStarted(call: "the overlay of its image", code: code) }
   }
@@ -115,7 +115,7 @@ final class NodeLayer {
   }
 
   private func showMachine() throws(ProgramFailure) {
-    try bind(Self.place + "/files", at: "", as: orrery_writable)
+    try bind(Self.mountPoint + "/files", at: "", as: orrery_writable)
     for name in FileTree.names(in: "/") where !NodeLayout.ownNames.contains(name) {
       // Docker's marks and a swap file are of no use to a node.
       if FileTree.status(of: "/" + name)?.isRegular == false { try show("/" + name, from: "") }
@@ -157,7 +157,8 @@ final class NodeLayer {
     overlayCount += 1
     FileTree.makeFolder("\(space.outside)/work/\(overlayCount)")
     let options: String = LayerBase.options(
-      lower: layers, upper: "\(Self.place)/files\(path)", work: "\(Self.place)/work/\(overlayCount)"
+      lower: layers, upper: "\(Self.mountPoint)/files\(path)",
+      work: "\(Self.mountPoint)/work/\(overlayCount)"
     )
     let code: Int32 = space.mount(options, at: Self.root + path, as: orrery_overlay)
     if code == EINVAL { base.unfit.withLock { _ = $0.insert(path) } }

@@ -19,9 +19,9 @@ package struct NodeOptions: Hashable, Sendable {
 package struct VolumeExport: Hashable, Sendable {
   package let volume: String
   /// How long a client's locks outlast its last request.
-  package var lease: Int64 = 90_000_000_000
+  package var lease: RawDuration = 90_000_000_000
   /// The longest time for which a client trusts its cache.
-  package var attributeTimeout: Int64 = 60_000_000_000
+  package var attributeTimeout: RawDuration = 60_000_000_000
 
   package init(of volume: String) {
     self.volume = volume
@@ -29,9 +29,11 @@ package struct VolumeExport: Hashable, Sendable {
 }
 
 extension HostPlan {
-  package func limits(ofNode place: Int) -> ProgramLimits {
+  package func limits(ofNode nodeIndex: Int) -> ProgramLimits {
     var own: ProgramLimits = limits
-    if layouts.indices.contains(place) { own.memory = layouts[place].settings.memory ?? own.memory }
+    if layouts.indices.contains(nodeIndex) {
+      own.memory = layouts[nodeIndex].settings.memory ?? own.memory
+    }
     return own
   }
 }

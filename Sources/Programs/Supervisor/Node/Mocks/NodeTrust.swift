@@ -37,7 +37,7 @@ final class NodeTrust {
   private var namedBundles: [String] = []
 
   /// Nil without mocks.
-  init?(ofNode place: Int, in plan: HostPlan, at folder: String) {
+  init?(ofNode nodeIndex: Int, in plan: HostPlan, at folder: String) {
     guard let authority = MockAuthority.of(plan), let made = authority.folder else { return nil }
     (self.authority, self.folder) = (authority, folder)
     certificate =
@@ -45,7 +45,7 @@ final class NodeTrust {
     FileTree.makeFolder(folder)
     for name in ["ca.pem", "cacerts"] { FileTree.copy("\(made)/\(name)", to: "\(folder)/\(name)") }
     var mounts: [(source: String, target: String)] = [(folder, NodePaths.certificates)]
-    if let own = plan.mocks.firstIndex(where: { $0.nodes.contains(place) }) {
+    if let own = plan.mocks.firstIndex(where: { $0.nodes.contains(nodeIndex) }) {
       FileTree.copy("\(made)/mock-\(own).pem", to: folder + "/mock.pem")
       if plan.mocks[own].hasImage { mounts.append((made + "/python", NodePaths.python)) }
     }
@@ -99,10 +99,10 @@ final class NodeTrust {
 
 extension TracedThread {
   /// Executes `open` with another path, which borrows the top of the stack: Go has no room below that.
-  func opening(_ path: String, asArgument place: Int) -> Treatment {
+  func opening(_ path: String, asArgument index: Int) -> Treatment {
     let (text, top): ([UInt8], Pointer<UInt8>) = (Array(path.utf8) + [0], Pointer(registers.stack))
     guard let kept = read(text.count, at: top), write(all: text, to: top) else { return .execute }
-    return .rewrite(arguments: [place: top.address]) { [unowned self] result in
+    return .rewrite(arguments: [index: top.address]) { [unowned self] result in
       write(all: kept, to: top)
       return result
     }

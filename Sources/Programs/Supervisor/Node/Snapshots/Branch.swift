@@ -5,9 +5,12 @@ import OrreryPlatform
 ///
 /// Real time decides only where it takes the next snapshot, which changes no run.
 final class Branch: TapeKeeper {
+  /// The most snapshots that one run takes after that of its boot; each keeps a copy of every process alive.
   private static let mostDepth: Int = 12
   /// It runs for so many times the cost of a snapshot before it takes one.
   private static let spacing: Int = 5
+  /// After an obstacle, the wait for the next try is this many times longer, since the obstacle probably lasts.
+  private static let obstacleBackoff: Int = 4
 
   var tape: HostTape?
   private let origin: Snapshot
@@ -43,9 +46,10 @@ final class Branch: TapeKeeper {
     _exit(0)
   }
 
-  func noteDivergence(at place: Int) { end(with: .diverged(at: place)) }
+  func noteDivergence(at position: Int) { end(with: .diverged(at: position)) }
 
   func noteEndOfTape() {
+    assert(due == nil, "a branch restores its programs once")
     let start: ContinuousClock.Instant = .now
     link.send(.needsProcesses)
     guard case .processes(let forks) = link.receive() else { _exit(0) }
@@ -59,7 +63,7 @@ final class Branch: TapeKeeper {
   func offerSnapshot(isOfBoot: Bool) -> Bool {
     guard case let start = ContinuousClock.now, let due, start >= due else { return false }
     guard let snapshot = try? Snapshot(of: origin.tape, after: origin) else {
-      self.due = .now + (.now - start) * Self.spacing * 4
+      self.due = .now + (.now - start) * Self.spacing * Self.obstacleBackoff
       return false
     }
     do { try snapshot.freeze() } catch { end(with: .failed(error)) }

@@ -68,7 +68,7 @@ package final class Brancher {
     var snapshot: Snapshot?
     var obstacle: SnapshotObstacle?
 
-    func noteDivergence(at place: Int) {}
+    func noteDivergence(at index: Int) {}
 
     func noteEndOfTape() {}
 
@@ -99,8 +99,8 @@ package final class Brancher {
   ) {
     let request: Request = Request(
       text: text, takesSnapshots: takesSnapshots, beginsAtBoot: fromBoot)
-    for place in boots.indices {
-      guard let answer = answer(request, fromBootAt: place) else { continue }
+    for index in boots.indices {
+      guard let answer = answer(request, fromBootAt: index) else { continue }
       if answer.isBranch { credit += 1 }
       return answer
     }
@@ -124,21 +124,21 @@ package final class Brancher {
   }
 
   /// Nil if the run has another boot.
-  private func answer(_ request: Request, fromBootAt place: Int) -> (text: String, isBranch: Bool)?
+  private func answer(_ request: Request, fromBootAt index: Int) -> (text: String, isBranch: Bool)?
   {
-    switch boots[place].answer(request, for: self) {
+    switch boots[index].answer(request, for: self) {
     case .reply(let reply, _):
-      if reply.isPromising { boots.swapAt(0, place) }
+      if reply.isPromising { boots.swapAt(0, index) }
       return (reply.text, true)
-    case .failed(let obstacle): return fallBack(request.text, from: place, for: obstacle)
+    case .failed(let obstacle): return fallBack(request.text, from: index, for: obstacle)
     default: return nil
     }
   }
 
-  private func fallBack(_ text: String, from place: Int, for obstacle: SnapshotObstacle) -> (
+  private func fallBack(_ text: String, from index: Int, for obstacle: SnapshotObstacle) -> (
     String, Bool
   ) {
-    boots.remove(at: place).discard()
+    boots.remove(at: index).discard()
     credit -= 1
     report(.fellBack(reason: obstacle.reason))
     return (run(text).text, false)

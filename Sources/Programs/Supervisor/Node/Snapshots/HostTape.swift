@@ -16,6 +16,7 @@ final class HostTape {
   }
 
   func append(_ result: Any, for hash: Int) {
+    assert(isComplete, "a tape with a gap records nothing more")
     calls.append((hash, result))
     if calls.count == Self.mostCalls { isComplete = false }
   }
@@ -27,7 +28,7 @@ protocol TapeKeeper: AnyObject {
   var tape: HostTape? { get set }
 
   /// The run has asked for something else than the call at a place; if this returns, it gets hosts of its own.
-  func noteDivergence(at place: Int)
+  func noteDivergence(at position: Int)
   /// The run needs the hosts themselves from now on.
   func noteEndOfTape()
   /// The hosts are between two steps; returns whether it has taken them away from the run.
@@ -40,7 +41,7 @@ final class SharedRun: TapeKeeper {
   /// The programs outlast the pin of the world that has started them.
   private var pin: ProcessorPin?
 
-  func noteDivergence(at place: Int) {}
+  func noteDivergence(at position: Int) {}
 
   func noteEndOfTape() {}
 

@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -43,6 +44,7 @@ final class Snapshot {
 
   /// Called in a branch.
   func restore(with forks: [[pid_t]]) throws(SnapshotObstacle) {
+    assert(forks.count == hosts.count, "each node has one list of forks")
     for volume in volumes { try volume.restore() }
     for (host, own) in zip(hosts, forks) { try host.restore(with: own) }
   }
@@ -58,7 +60,9 @@ final class Snapshot {
     if let later, !request.beginsAtBoot {
       later.send(.request(request))
       let message: BranchLink.Message = later.receive()
-      guard case .diverged(let place) = message, place >= tape.calls.count else { return message }
+      guard case .diverged(let position) = message, position >= tape.calls.count else {
+        return message
+      }
     }
     do throws(SnapshotObstacle) {
       let link: BranchLink = try BranchLink.fork {

@@ -6,7 +6,7 @@ package final class TapeHead {
   private var keeper: (any TapeKeeper)?
   /// Hosts that nothing was asked of, and the calls that would bring them to its place on the tape.
   private var spare: (hosts: [any ServerHost], calls: [([any ServerHost]) -> Void])?
-  private var place: Int = 0
+  private var position: Int = 0
   private var isLive: Bool = true
   private var isLooking: Bool = false
 
@@ -34,21 +34,21 @@ package final class TapeHead {
     on host: Int, given input: @autoclosure () -> some Hashable, line: Int,
     work: @escaping (any ServerHost) -> Result, isReplayable: (Result) -> Bool = { _ in true }
   ) -> Result {
-    guard !isLooking, !isLive || tape.isComplete || place < tape.calls.count else {
+    guard !isLooking, !isLive || tape.isComplete || position < tape.calls.count else {
       return work(tape.hosts[host])
     }
     var hasher: Hasher = Hasher()
     hasher.combine(line << 32 | host)
     hasher.combine(input())
     let hash: Int = hasher.finalize()
-    defer { place += 1 }
+    defer { position += 1 }
     spare?.calls.append { _ = work($0[host]) }
-    if place < tape.calls.count, tape.calls[place].hash == hash,
-      let result = tape.calls[place].result as? Result
+    if position < tape.calls.count, tape.calls[position].hash == hash,
+      let result = tape.calls[position].result as? Result
     {
       return result
     }
-    if place < tape.calls.count || !tape.isComplete {
+    if position < tape.calls.count || !tape.isComplete {
       diverge()
     } else if !isLive {
       keeper?.noteEndOfTape()
@@ -56,13 +56,15 @@ package final class TapeHead {
     isLive = true
     let result: Result = work(tape.hosts[host])
     if !isReplayable(result) { tape.isComplete = false }
+    assert(
+      !tape.isComplete || position == tape.calls.count, "a run records only at the end of its tape")
     if tape.isComplete { tape.append(result, for: hash) }
     return result
   }
 
   /// Brings the spare hosts to its place, on a tape of their own.
   private func diverge() {
-    keeper?.noteDivergence(at: place)
+    keeper?.noteDivergence(at: position)
     guard let (hosts, calls) = spare.take() else { preconditionFailure("a run diverges only once") }
     for call in calls.dropLast() { call(hosts) }
     (tape, keeper) = (HostTape(of: hosts), nil)

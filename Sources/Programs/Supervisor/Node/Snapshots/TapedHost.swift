@@ -5,20 +5,22 @@ package import OrreryTCP
 /// A `ServerHost` as a run sees it: every call goes through the run's `TapeHead`, with all of its arguments.
 package struct TapedHost {
   private let head: TapeHead
-  private let place: Int
+  private let nodeIndex: Int
 
-  package init(_ place: Int, of head: TapeHead) { (self.place, self.head) = (place, head) }
+  package init(_ nodeIndex: Int, of head: TapeHead) {
+    (self.nodeIndex, self.head) = (nodeIndex, head)
+  }
 
   private func call<Result>(
     _ input: @autoclosure () -> some Hashable = 0, line: Int = #line,
     _ work: @escaping (any ServerHost) -> Result
   ) -> Result {
-    head.call(on: place, given: input(), line: line, work: work)
+    head.call(on: nodeIndex, given: input(), line: line, work: work)
   }
 
-  package var name: String { head.hosts[place].name }
-  package var image: ContainerImage? { head.hosts[place].image }
-  package var capture: RunCapture? { head.hosts[place].capture }
+  package var name: String { head.hosts[nodeIndex].name }
+  package var image: ContainerImage? { head.hosts[nodeIndex].image }
+  package var capture: RunCapture? { head.hosts[nodeIndex].capture }
   package var doubtAboutDisk: String? { call { $0.doubtAboutDisk } }
   package var uncopiedPath: String? { call { $0.uncopiedPath } }
   package var history: [UInt8]? { call { $0.history } }
@@ -52,11 +54,11 @@ package struct TapedHost {
       .get()
   }
 
-  package func run(at now: Int64, wallClock: Int64) -> HostStep {
+  package func run(at now: RawInstant, wallClock: RawInstant) -> HostStep {
     call(SIMD2(now, wallClock)) { $0.run(at: now, wallClock: wallClock) }
   }
 
-  package func receive(_ segment: Segment, at now: Int64) {
+  package func receive(_ segment: Segment, at now: RawInstant) {
     call(SIMD2(segment.fingerprint, Int(now))) { $0.receive(segment, at: now) }
   }
 
@@ -73,7 +75,8 @@ package struct TapedHost {
   /// The run answers a call by changing the object, which no tape can repeat.
   package func takeControlCalls() -> [ControlCall] {
     head.call(
-      on: place, given: 0, line: #line, work: { $0.takeControlCalls() }, isReplayable: \.isEmpty)
+      on: nodeIndex, given: 0, line: #line, work: { $0.takeControlCalls() }, isReplayable: \.isEmpty
+    )
   }
 
   package func perform(_ action: InstanceAction) { call(action) { $0.perform(action) } }
@@ -82,7 +85,9 @@ package struct TapedHost {
   package func feed(_ line: String) { call(line) { $0.feed(line) } }
   package func finishSyncs(through last: Int) { call(last) { $0.finishSyncs(through: last) } }
   package func isListening(on port: UInt16) -> Bool { call(port) { $0.isListening(on: port) } }
-  package func flipBit(at place: UInt64) -> String? { call(place) { $0.flipBit(at: place) } }
+  package func flipBit(at position: UInt64) -> String? {
+    call(position) { $0.flipBit(at: position) }
+  }
   package func send(_ signal: StopSignal) { call(signal) { $0.send(signal) } }
   package func kill(command: Int) { call(command) { $0.kill(command: command) } }
   package func kill(_ victim: ProcessSummary) { call(victim.identifier) { $0.kill(victim) } }
@@ -95,7 +100,7 @@ package struct TapedHost {
   package func setRates(_ rates: [Int64?]) { call(rates) { $0.setRates(rates) } }
   package func takeNetworkStrikes() -> [NetworkStrike] { call { $0.takeNetworkStrikes() } }
 
-  package func holdings(at now: Int64) -> [Holdings] { call(now) { $0.holdings(at: now) } }
+  package func holdings(at now: RawInstant) -> [Holdings] { call(now) { $0.holdings(at: now) } }
   package func expect(_ error: HiddenError) { call(error) { $0.expect(error) } }
 
   package func setLimits(ofConnections limits: [ConnectionLimit], lacksDescriptors: Bool) {

@@ -24,11 +24,13 @@ final class Commons {
 
   var hosts: [Host] { members.compactMap(\.host) }
 
-  subscript(place: Int) -> Host? { members.indices.contains(place) ? members[place].host : nil }
+  subscript(nodeIndex: Int) -> Host? {
+    members.indices.contains(nodeIndex) ? members[nodeIndex].host : nil
+  }
 
   /// The nodes come in the order of their places.
   func add(_ host: Host) {
-    if members.count == host.place { members.append(Member(host: host)) }
+    if members.count == host.nodeIndex { members.append(Member(host: host)) }
   }
 
   func mounts(in layout: NodeLayout, seed: UInt64) -> [VolumeMount] {
@@ -58,6 +60,6 @@ struct CommonsLinks {
   var alerted: [Int] = []
   var deeds: [String] = []
   /// When its programs next look whether another node has released what they wait for.
-  var nextPoll: Int64 = 0
+  var nextPoll: RawInstant = 0
 }
 #endif

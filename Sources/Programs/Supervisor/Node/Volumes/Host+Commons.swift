@@ -4,7 +4,7 @@ import OrreryTCP
 /// How a node reaches the others through the `Commons`.
 extension Host {
   /// A node that goes down alerts nobody, although that releases its locks and closes its Unix sockets.
-  private static let pollInterval: Int64 = 50_000_000
+  private static let pollInterval: RawDuration = 50_000_000
 
   /// Call whenever the node has a new stack.
   func joinCommons() {
@@ -14,11 +14,11 @@ extension Host {
       let group: [Host] =
         commons?.hosts.filter { $0.networkOwner == commons?[node]?.networkOwner } ?? []
       guard commons?[node]?.isListening(on: port) == false else { return nil }
-      return group.first { $0.isListening(on: port) }?.place
+      return group.first { $0.isListening(on: port) }?.nodeIndex
     }
   }
 
-  private var networkOwner: Int { layout.settings.networkOwner ?? place }
+  private var networkOwner: Int { layout.settings.networkOwner ?? nodeIndex }
 
   /// Whether a program waits for what another node may do to a volume.
   private var awaitsVolume: Bool {
@@ -35,12 +35,12 @@ extension Host {
     for volume in volumes {
       for other in volume.hosts where other !== self && other.awaitsVolume {
         other.wakeProgram()
-        links.alerted.append(other.place)
+        links.alerted.append(other.nodeIndex)
       }
     }
   }
 
-  func takeSharedInput(at now: Int64) {
+  func takeSharedInput(at now: RawInstant) {
     for segment in links.inbox { deliver(segment) }
     links.inbox = []
     guard links.nextPoll <= now, awaitsVolume else { return }
@@ -49,31 +49,31 @@ extension Host {
   }
 
   /// Adds the messages of NFS to a step, and takes out what stays within a network; returns when more is due.
-  func sendShared(from step: inout HostStep, at now: Int64) -> Int64 {
+  func sendShared(from step: inout HostStep, at now: RawInstant) -> RawInstant {
     step.segments.removeAll { segment in
       guard let other = segment.destination.node.flatMap({ commons?[$0] }),
         other.networkOwner == networkOwner
       else { return false }
       other.links.inbox.append(segment)
-      links.alerted.append(other.place)
+      links.alerted.append(other.nodeIndex)
       return true
     }
     let clients: [NFSClient] = mounts.compactMap(\.client)
-    step.segments += links.outbox + clients.flatMap { $0.takeSegments(ofNode: place, at: now) }
+    step.segments += links.outbox + clients.flatMap { $0.takeSegments(ofNode: nodeIndex, at: now) }
     (step.alerted, step.deeds) = (links.alerted, links.deeds)
     (links.outbox, links.alerted, links.deeds) = ([], [], [])
-    let poll: Int64 = awaitsVolume ? max(links.nextPoll, now + 1) : .max
-    return clients.reduce(poll) { min($0, $1.deadline(ofNode: place)) }
+    let poll: RawInstant = awaitsVolume ? max(links.nextPoll, now + 1) : .max
+    return clients.reduce(poll) { min($0, $1.deadline(ofNode: nodeIndex)) }
   }
 
   /// Takes a request or an answer of NFS; the server runs as long as its node's program does.
-  func receive(fileCall segment: Segment, at now: Int64) {
+  func receive(fileCall segment: Segment, at now: RawInstant) {
     guard segment.destination.port == NFSServer.port else {
       if mounts.contains(where: { $0.client?.take(answer: segment) == true }) { wakeProgram() }
       return
     }
     guard program != nil, !instances.arePaused, let client = segment.source.node else { return }
-    for volume in commons?.volumes ?? [] where volume.server?.node == place {
+    for volume in commons?.volumes ?? [] where volume.server?.node == nodeIndex {
       volume.server?.locks.renew(ofNode: client, at: now)
     }
     links.outbox.append(segment.echoed)

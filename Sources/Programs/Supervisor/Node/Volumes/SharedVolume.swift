@@ -43,8 +43,8 @@ final class SharedVolume {
       capacity: plan.diskSize << 20, isExt4: plan.isExt4, counter: commons.counter ?? DiskCounter(),
       firstNumber: number << 40)
     server =
-      plan.layouts.enumerated().lazy.compactMap { place, layout in
-        layout.exports.first { $0.volume == first.volume }.map { NFSServer($0, on: place) }
+      plan.layouts.enumerated().lazy.compactMap { nodeIndex, layout in
+        layout.exports.first { $0.volume == first.volume }.map { NFSServer($0, on: nodeIndex) }
       }.first
     if let copies = server?.copies { disk.willChange = copies.save }
     FileHolders.watch(disk) { [unowned self] in hosts }
@@ -111,7 +111,9 @@ final class SharedVolume {
 
   func report(to host: Host) {
     // A client flushes a file that is closed by the end of its process too.
-    for file in disk.closedFiles where server != nil && file.user == host.place { disk.flush(file) }
+    for file in disk.closedFiles where server != nil && file.user == host.nodeIndex {
+      disk.flush(file)
+    }
     server?.locks.dropReleased()
     disk.report(to: host.disk, on: faultyDisk(for: host))
   }
@@ -127,11 +129,11 @@ final class SharedVolume {
 
   func losePower(of host: Host, by draw: Draw, tears: Bool) -> (items: [String], isTorn: Bool) {
     disk.prepare(for: host.disk, on: host.disk)
-    server?.locks.abandon(ofNode: host.place)
-    server?.copies.forget(node: host.place)
+    server?.locks.abandon(ofNode: host.nodeIndex)
+    server?.copies.forget(node: host.nodeIndex)
     // NFS changes names on the server at once.
-    if server != nil || lastUser != host.place { disk.commitNames() }
-    return disk.losePower(ofNode: host.place, by: draw, tears: tears)
+    if server != nil || lastUser != host.nodeIndex { disk.commitNames() }
+    return disk.losePower(ofNode: host.nodeIndex, by: draw, tears: tears)
   }
 }
 #endif

@@ -22,13 +22,13 @@ struct VolumeCalls: ServerCallHandler {
 
   var targets: [Target] {
     let formats: [ArgumentFormat] = thread.call?.row.arguments ?? []
-    return formats.indices.flatMap { (place: Int) -> [Target] in
-      switch formats[place] {
+    return formats.indices.flatMap { (index: Int) -> [Target] in
+      switch formats[index] {
       case .path:
-        let isRelative: Bool = place > 0 && formats[place - 1] == .descriptor
-        return targets(of: isRelative ? call.entryAt(place - 1) : call.entry(place))
-      case .descriptor where formats.dropFirst(place + 1).first != .path:
-        return targets(of: call.location(of: call[place]))
+        let isRelative: Bool = index > 0 && formats[index - 1] == .descriptor
+        return targets(of: isRelative ? call.entryAt(index - 1) : call.entry(index))
+      case .descriptor where formats.dropFirst(index + 1).first != .path:
+        return targets(of: call.location(of: call[index]))
       default: return []
       }
     }
@@ -63,7 +63,7 @@ struct VolumeCalls: ServerCallHandler {
     guard !host.mounts.isEmpty, let (mount, _) = path.resolved.flatMap(host.mount(at:)) else {
       return
     }
-    mount.volume.noteAccess(to: nil, by: host.place)
+    mount.volume.noteAccess(to: nil, by: host.nodeIndex)
     mount.volume.hasChannels = true
   }
 
@@ -73,9 +73,9 @@ struct VolumeCalls: ServerCallHandler {
     guard clock.maySend else { return .postpone }
     let targets: [Target] = self.targets
     for target in targets {
-      if call.name == "mmap" { target.file?.mappers.insert(host.place) }
+      if call.name == "mmap" { target.file?.mappers.insert(host.nodeIndex) }
       guard target.mount.client == nil else { continue }
-      target.mount.volume.noteAccess(to: target.file, by: host.place)
+      target.mount.volume.noteAccess(to: target.file, by: host.nodeIndex)
       if Self.makersOfChannels.contains(call.name) { target.mount.volume.hasChannels = true }
     }
     let remote: [Target] = targets.filter { $0.mount.client != nil }

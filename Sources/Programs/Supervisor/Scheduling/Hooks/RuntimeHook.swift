@@ -17,6 +17,10 @@ struct RuntimeHook {
   ]
   /// The same for any text, so that no variable moves the stack.
   private static let room: Int = 4_352
+  /// A `PYTHONPATH` must be shorter than this to fit into `room` together with the hook's folder.
+  private static let longestPythonPath: Int = 4_096
+  /// How many bytes of a JVM's `@file` of arguments are searched for `obstacles`.
+  private static let largestArgumentFile: Int = 1 << 18
 
   private let thread: TracedThread
   private let program: String
@@ -40,16 +44,18 @@ struct RuntimeHook {
 
   /// Writes its text below an address; returns the address below which the stack goes on.
   func insert(into stack: inout InitialStack, below top: Int, in layout: AddressLayout) -> Int {
-    guard let (text, places) = isJava ? javaArgument : pythonVariable(in: stack) else { return top }
+    guard let (text, replaced) = isJava ? javaArgument : pythonVariable(in: stack) else {
+      return top
+    }
     let address: Int = top - Self.room
     layout.growStack(to: address)
     guard thread.write(all: FileName.bytes(of: text), to: Pointer(address)) else { return top }
-    stack.lists.replaceSubrange(places, with: [address])
+    stack.lists.replaceSubrange(replaced, with: [address])
     if isJava { stack.lists[0] += 1 }
-    return address - 8 * places.count
+    return address - 8 * replaced.count
   }
 
-  private var javaArgument: (text: String, places: Range<Int>)? {
+  private var javaArgument: (text: String, replaced: Range<Int>)? {
     let home: String = FileTree.folder(of: FileTree.folder(of: program))
     let folders: [String] = ["lib"] + Architecture.oldJavaFolders
     guard
@@ -67,7 +73,7 @@ struct RuntimeHook {
   }
 
   /// The hook takes its folder off again, unless `-E` or `-I` keeps it from running.
-  private func pythonVariable(in stack: InitialStack) -> (text: String, places: Range<Int>)? {
+  private func pythonVariable(in stack: InitialStack) -> (text: String, replaced: Range<Int>)? {
     let flags: [Character] = arguments.dropFirst().prefix { $0.hasPrefix("-") }
       .flatMap { $0.prefix { !"cmWX".contains($0) } }
     guard !flags.contains(where: "EI".contains) else { return nil }
@@ -79,7 +85,9 @@ struct RuntimeHook {
       thread.read(name.count, at: Pointer<UInt8>(stack.lists[$0])) == name
     }
     guard let found else { return (own, end..<end) }
-    guard let old = variables[found - first]?.dropFirst(name.count), old.utf8.count < 4_096 else {
+    guard let old = variables[found - first]?.dropFirst(name.count),
+      old.utf8.count < Self.longestPythonPath
+    else {
       return nil
     }
     return (old.isEmpty ? own : "\(own):\(old)", found..<found + 1)
@@ -96,7 +104,7 @@ struct RuntimeHook {
     guard let handle = open(path), handle.status.isRegular,
       let file = Descriptor.open("/proc/self/fd/\(handle.number)", flags: O_RDONLY)
     else { return "" }
-    let size: Int = min(handle.status.st_size, 1 << 18)
+    let size: Int = min(handle.status.st_size, Self.largestArgumentFile)
     return String(decoding: file.bytes(at: 0, count: size), as: UTF8.self)
   }
 }

@@ -6,7 +6,10 @@ import OrreryPlatform
 struct Actor {
   /// How far a goroutine's ID lies before its preemption flag.
   private static let identifierDistance: Int = 25
+  /// Go's `stackPreempt`: as a goroutine's stack guard, it makes the next function call enter the scheduler.
   private static let stackPreempt: Int = -1_314
+  /// The offset of `stackguard0` in a goroutine's record, after the two bounds of its stack.
+  private static let stackGuardOffset: Int = 16
 
   let thread: TracedThread
   private var goroutine: (record: Int, flag: Int, identifier: Int)?
@@ -46,7 +49,7 @@ struct Actor {
   func yield(in kernel: SimulatedKernel) {
     guard let goroutine else { return }
     thread.write(UInt8(1), to: Pointer(goroutine.flag))
-    thread.write(Self.stackPreempt, to: Pointer(goroutine.record + 16))
+    thread.write(Self.stackPreempt, to: Pointer(goroutine.record + Self.stackGuardOffset))
     kernel.signals.send(SIGURG, to: thread.process, thread: thread)
   }
 }

@@ -9,9 +9,14 @@ import OrreryPlatform
 /// A stall is keyed by its site, its thread and that thread's count of hits there, so that a rerun can keep some
 /// stalls and omit the others.
 final class NodeStalls {
+  /// The most stalls that the capture of a run keeps, which bounds its memory.
   private static let mostRecorded: Int = 100_000
+  /// A starved thread is released once the others have taken this many turns, since they then probably poll for it.
   private static let mostTurnsOfOthers: Int = 2_000
+  /// The most functions that are recorded as having run during one stall; a story names only the first few.
   private static let mostRivals: Int = 4
+  /// Keys that stand in for a site, to count and draw the stalls at a thread's birth, turns and restart.
+  private static let (birthKey, turnKey, restartKey): (UInt64, UInt64, UInt64) = (0, 1, 2)
 
   var search: SiteSearch
   private var policy: StallPolicy
@@ -22,7 +27,7 @@ final class NodeStalls {
   private let node: Int
   private var counts: [SIMD2<UInt64>: UInt64] = [:]
   /// The recorded stalls that have not ended, by their places in the capture.
-  private var open: [(place: Int, actor: UInt64, end: Int64)] = []
+  private var open: [(index: Int, actor: UInt64, end: ProgramInstant)] = []
 
   init(of node: Int, in plan: BreakpointPlan, seed: UInt64) {
     (self.node, draw) = (node, Self.draw(of: node, from: seed))
@@ -43,16 +48,19 @@ final class NodeStalls {
   }
 
   /// For how long a hit stalls; `isManaged` says that the runtime has threads of its own, which hit no sites.
-  func stall(of actor: Actor, at site: Site, isManaged: Bool, in kernel: SimulatedKernel) -> Int64?
+  func stall(of actor: Actor, at site: Site, isManaged: Bool, in kernel: SimulatedKernel)
+    -> Nanoseconds?
   {
     guard !kernel.clock.isStopped else { return nil }
     noteRival(actor, in: site.function, of: kernel)
-    let (count, luck): (UInt64, Draw) = count(actor, at: site.key)
-    let slow: Int64? = isManaged ? slowness?.stall(atSiteOf: actor, by: luck.purpose(4)) : nil
-    let wanted: Int64? =
-      slow ?? policy.stall(of: actor, at: site, count: count, by: luck, now: kernel.clock.now)
+    let (count, hitDraw): (UInt64, Draw) = count(actor, at: site.key)
+    let slow: Nanoseconds? =
+      isManaged ? slowness?.stall(atSiteOf: actor, by: hitDraw.purpose(4)) : nil
+    let wanted: Nanoseconds? =
+      slow ?? policy.stall(of: actor, at: site, count: count, by: hitDraw, now: kernel.clock.now)
     return grant(
-      wanted, as: luck.bits, to: actor, at: "in `\(site.function)`", in: kernel, source: site.source
+      wanted, as: hitDraw.bits, to: actor, at: "in `\(site.function)`", in: kernel,
+      source: site.source
     )
   }
 
@@ -64,8 +72,8 @@ final class NodeStalls {
     guard slowness != nil, !isSibling || thread.process.code.first?.sites?.preemptionField == nil
     else { return }
     let actor: Actor = Actor(thread)
-    let luck: Draw = count(actor, at: 0).luck
-    slowness?.noteStart(of: thread, by: luck)
+    let hitDraw: Draw = count(actor, at: Self.birthKey).hitDraw
+    slowness?.noteStart(of: thread, by: hitDraw)
     // First its parent comes to whatever that does next.
     guard slowness?.isSlow(thread) == true else { return }
     thread.stall(until: kernel.clock.now + Slowness.headStart)
@@ -76,10 +84,10 @@ final class NodeStalls {
     guard let host = kernel.host, host.failpoints.hasBooted, host.plan.breakpoints.preempts,
       !host.plan.breakpoints.slowNodes.contains(node)
     else { return false }
-    let luck: Draw = count(Actor(thread), at: 2).luck
+    let hitDraw: Draw = count(Actor(thread), at: Self.restartKey).hitDraw
     guard
       let length = grant(
-        policy.stallOfRestart(by: luck), as: luck.bits, to: Actor(thread), at: "at its start",
+        policy.stallOfRestart(by: hitDraw), as: hitDraw.bits, to: Actor(thread), at: "at its start",
         in: kernel)
     else { return false }
     thread.stall(until: kernel.clock.now + length)
@@ -96,11 +104,11 @@ final class NodeStalls {
     else { return false }
     releaseIfPolled(in: kernel)
     let (actor, call): (Actor, String?) = (Actor(thread), thread.call?.row.name)
-    let luck: Draw = count(actor, at: 1).luck
-    let wanted: Int64? = slowness?.stall(
-      beforeTurnOf: thread, among: kernel.table.threads, by: luck)
-    let place: String = call.map { "at its call of `\($0)`" } ?? "between two system calls"
-    guard let length = grant(wanted, as: luck.bits, to: actor, at: place, in: kernel) else {
+    let hitDraw: Draw = count(actor, at: Self.turnKey).hitDraw
+    let wanted: Nanoseconds? = slowness?.stall(
+      beforeTurnOf: thread, among: kernel.table.threads, by: hitDraw)
+    let location: String = call.map { "at its call of `\($0)`" } ?? "between two system calls"
+    guard let length = grant(wanted, as: hitDraw.bits, to: actor, at: location, in: kernel) else {
       return false
     }
     (thread.hasWaitedForTurn, starved) = (true, (thread.virtualIdentifier, 0))
@@ -131,7 +139,7 @@ final class NodeStalls {
     slowness?.end()
   }
 
-  private func count(_ actor: Actor, at site: UInt64) -> (count: UInt64, luck: Draw) {
+  private func count(_ actor: Actor, at site: UInt64) -> (count: UInt64, hitDraw: Draw) {
     let key: SIMD2<UInt64> = SIMD2(site, actor.key)
     let count: UInt64 = counts[key, default: 0] + 1
     counts[key] = count
@@ -139,18 +147,22 @@ final class NodeStalls {
   }
 
   private func grant(
-    _ wanted: Int64?, as key: UInt64, to actor: Actor, at place: @autoclosure () -> String,
+    _ wanted: Nanoseconds?, as key: UInt64, to actor: Actor, at location: @autoclosure () -> String,
     in kernel: SimulatedKernel,
     source: @escaping @Sendable () -> String? = { nil }
-  ) -> Int64? {
-    guard let length = kernel.instruments.stalls.map({ $0[key] }) ?? wanted else { return nil }
-    let place: String = place()
-    kernel.log?.notePreemption(of: actor.thread, saying: "for \(length / 1_000) us \(place)")
+  ) -> Nanoseconds? {
+    assert(wanted.map { $0 > .zero } ?? true, "a stall takes time")
+    // A rerun has exactly the stalls that it was given.
+    let given: Nanoseconds?? = kernel.instruments.stalls.map { $0[key].map { Nanoseconds($0) } }
+    guard let length = given ?? wanted else { return nil }
+    let location: String = location()
+    kernel.log?.notePreemption(
+      of: actor.thread, saying: "for \(length.count / 1_000) us \(location)")
     if let capture = kernel.host?.capture, capture.stalls.count < Self.mostRecorded {
       open.append((capture.stalls.count, actor.key, kernel.clock.now + length))
       capture.stalls.append(
-        CapturedStall(key, of: actor.name, on: node, at: capture.stamp(), for: length) {
-          place + (source().map { " (\($0))" } ?? "")
+        CapturedStall(key, of: actor.name, on: node, at: capture.stamp(), for: length.count) {
+          location + (source().map { " (\($0))" } ?? "")
         })
     }
     return length
@@ -159,13 +171,13 @@ final class NodeStalls {
   func noteRival(_ actor: Actor, in function: String, of kernel: SimulatedKernel) {
     guard !open.isEmpty, let capture = kernel.host?.capture else { return }
     open.removeAll {
-      $0.end <= kernel.clock.now || capture.stalls[$0.place].rivals.count == Self.mostRivals
+      $0.end <= kernel.clock.now || capture.stalls[$0.index].rivals.count == Self.mostRivals
     }
-    for (place, held, _) in open
+    for (index, held, _) in open
     where held != actor.key
-      && !capture.stalls[place].rivals.contains(where: { $0.function == function })
+      && !capture.stalls[index].rivals.contains(where: { $0.function == function })
     {
-      capture.stalls[place].rivals.append((actor.name, function))
+      capture.stalls[index].rivals.append((actor.name, function))
     }
   }
 }

@@ -5,8 +5,24 @@ import Determinism
 ///
 /// A hit costs about as much as two system calls. So a node has a credit of hits, which its system calls renew.
 struct SiteSearch {
+  /// The hits that a node can afford at its start, which cover a short test at the price of about 4,000 system calls.
   private static let firstCredit: Int = 2_000
+  /// A node earns one more hit in this many turns, so hits slow a long run down by about an eighth.
   private static let turnsPerHit: Int = 16
+  /// The locks of libraries are armed again each time this many hits have been earned; they are hit very often.
+  private static let hitsPerLibraryRound: Int = 16
+  /// The least number of hits for which a lock or an exit is watched once it is armed.
+  private static let lockBudget: Int = 16
+  /// The least number of hits for which any other site is watched; there are far more of those than locks.
+  private static let plainBudget: Int = 8
+  /// How many sizes of budget there are, each twice the last, so that sites do not all go dark together.
+  private static let budgetSizes: UInt64 = 4
+  /// Without credit, a hit cuts its site's budget to this at most, and then divides it by `budgetDivisorInDebt`.
+  private static let largestBudgetInDebt: Int = 64
+  /// With this divisor, a site loses its breakpoint within three hits after the credit has run out.
+  private static let budgetDivisorInDebt: Int = 8
+  /// `depth` is at most 4 to the power of this.
+  private static let deepestLevel: Int = 8
   /// So many sites other than locks are all watched; of further ones a falling share is.
   private static let fewSites: UInt64 = 500
 
@@ -25,7 +41,9 @@ struct SiteSearch {
 
   mutating func drawAnew(by draw: Draw) {
     self.draw = draw
-    depth = 1 << (2 * min(draw.bits.trailingZeroBitCount / 3, 8))
+    // Each level is 8 times as rare and 4 times as dear as the last, so the mean cost stays below twice the least.
+    let level: Int = min(draw.bits.trailingZeroBitCount / 3, Self.deepestLevel)
+    depth = 1 << (2 * level)
     credit = Self.firstCredit * depth
   }
 
@@ -54,19 +72,21 @@ struct SiteSearch {
   ///
   /// The first budget is keyed by the site alone, so that it stays when a rerun omits stalls.
   mutating func budget(of site: Site, isFirst: Bool) -> Int {
-    let luck: Draw = isFirst ? draw.purpose(site.key) : nextDraw()
+    let siteDraw: Draw = isFirst ? draw.purpose(site.key) : nextDraw()
     let isLock: Bool = site.kind == .synchronization || site.kind == .exit
-    guard isLock || luck.below(plainSites + 1) < Self.fewSites else { return 0 }
-    return depth * (isLock ? 16 : 8) << luck.purpose(1).below(4)
+    guard isLock || siteDraw.below(plainSites + 1) < Self.fewSites else { return 0 }
+    let least: Int = isLock ? Self.lockBudget : Self.plainBudget
+    return depth * (least << siteDraw.purpose(1).below(Self.budgetSizes))
   }
 
   /// Pays for a hit; returns what is left of its site's budget, which runs out soon without credit.
   mutating func pay(from budget: Int) -> Int {
     credit = max(credit - 1, -Self.firstCredit)
-    return credit > 0 ? budget - 1 : min(budget, 64) / 8
+    return credit > 0
+      ? budget - 1 : min(budget, Self.largestBudgetInDebt) / Self.budgetDivisorInDebt
   }
 
-  var isTurnOfLibraries: Bool { turns.isMultiple(of: 16 * Self.turnsPerHit) }
+  var isTurnOfLibraries: Bool { turns.isMultiple(of: Self.hitsPerLibraryRound * Self.turnsPerHit) }
 
   /// True at the turns that earn a hit.
   mutating func noteTurn() -> Bool {

@@ -28,7 +28,7 @@ final class SiteTable: Sendable {
   typealias Placed = (site: Site, code: CodeFunction)
 
   /// Parts of the names of functions that synchronize.
-  private static let marks: [String] = [
+  private static let synchronizationWords: [String] = [
     "mutex", "lock", "cond_", "condition_variable", "condvar", "sem_", "barrier_wait", "atomic",
     "once", "sync.", "__aarch64_",
     "runtime.chan", "runtime.select", "runtime.closechan", "runtime.newproc",
@@ -39,6 +39,9 @@ final class SiteTable: Sendable {
     "pthread_cond_timedwait", "pthread_cond_signal", "pthread_cond_broadcast", "sem_wait",
     "sem_post", "exit",
   ]
+
+  /// The length assumed for a file's last function, whose end no later symbol marks.
+  private static let longestLastFunction: Int = 65_536
 
   /// The entries of the functions that are searched, in order.
   let entries: [CodeFunction]
@@ -86,7 +89,9 @@ final class SiteTable: Sendable {
 
   private static func extents(of functions: [CodeFunction]) -> [Range<Int>] {
     let starts: [Int] = Set(functions.map(\.offset)).sorted()
-    return zip(starts, starts.dropFirst() + starts.suffix(1).map { $0 + 65_536 }).map { $0..<$1 }
+    return zip(starts, starts.dropFirst() + starts.suffix(1).map { $0 + longestLastFunction }).map {
+      $0..<$1
+    }
   }
 
   /// Nil for a part of a runtime or a sanitizer; templates of a standard library stay, as closures are inlined there.
@@ -153,7 +158,8 @@ final class SiteTable: Sendable {
       // A generic search would take 7 % of a campaign of etcd.
       let lowered: String = name.lowercased()
       let has = { (word: String) -> Bool in strstr(lowered, word) != nil }
-      return Self.marks.contains(where: has) && !["unlock", "block", "clock"].contains(where: has)
+      return Self.synchronizationWords.contains(where: has)
+        && !["unlock", "block", "clock"].contains(where: has)
         ? .synchronization : .other
     }
   }

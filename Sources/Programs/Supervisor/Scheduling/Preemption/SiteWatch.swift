@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 
 /// Keeps breakpoints at the sites of the functions that a program runs, and holds the threads that stall there.
@@ -14,12 +15,23 @@ final class SiteWatch {
   private struct Hold {
     let actor: UInt64
     let address: Int
-    let span: Range<Int64>
+    let span: Range<ProgramInstant>
   }
 
   /// Each of them looks again whenever another has.
   private static let mostGoroutinesHeld: Int = 8
-  private static let leastSlice: Int64 = 20_000
+  /// The shortest time for which the thread of a held goroutine sleeps; each waking costs a hit.
+  private static let leastSlice: Nanoseconds = .microseconds(20)
+  /// The thread of a held goroutine sleeps this long at first, and later for half of the time since the hold began.
+  ///
+  /// Its other goroutines cannot run meanwhile, so longer sleeps would save hits but delay those too.
+  private static let firstSlice: Nanoseconds = .milliseconds(1)
+  /// A hold that nobody has come back to for this long after its end is forgotten, since its process may have ended.
+  private static let holdExpiry: Nanoseconds = .seconds(1)
+  /// How many functions have their sites armed again when a thread has been born, which may race with any of them.
+  private static let functionsPerBirth: Int = 32
+  /// A breakpoint at which a goroutine is held stays for at most this many hits beyond its budget.
+  private static let mostOverdraft: Int = 32
 
   private unowned let kernel: SimulatedKernel
   private let stalls: NodeStalls
@@ -37,8 +49,10 @@ final class SiteWatch {
     else { return }
     (process.threadsSeen, process.hasDormantSites) = (kernel.table.births, false)
     let hasSiblings: Bool = kernel.table.hasSiblings(thread)
-    for place in process.code.indices where hasSiblings || !process.code[place].table.own.isEmpty {
-      renew(&process.code[place], functions: hasNews ? 32 : hasEarned ? 1 : 0, in: thread)
+    for index in process.code.indices where hasSiblings || !process.code[index].table.own.isEmpty {
+      renew(
+        &process.code[index], functions: hasNews ? Self.functionsPerBirth : hasEarned ? 1 : 0,
+        in: thread)
     }
     // Most calls of a library's locks are sites themselves, if the program has any.
     guard
@@ -47,8 +61,8 @@ final class SiteWatch {
     else { return }
     // The hooks of a runtime know better where its threads may switch.
     guard hasSiblings, stalls.search.credit > 0, process.runtime?.hasHooks != true else { return }
-    for place in process.code.indices {
-      arm(process.code[place].sites?.libraryLocks ?? [], of: &process.code[place], in: thread)
+    for index in process.code.indices {
+      arm(process.code[index].sites?.libraryLocks ?? [], of: &process.code[index], in: thread)
     }
   }
 
@@ -79,17 +93,17 @@ final class SiteWatch {
   }
 
   /// Acts on any breakpoint at an offset in one of the files of a thread.
-  func hit(at offset: Int, inFile place: Int, by thread: TracedThread) -> Verdict {
+  func hit(at offset: Int, inFile index: Int, by thread: TracedThread) -> Verdict {
     let process: TracedProcess = thread.process
-    guard process.code[place].isWatched, let table = process.code[place].sites else {
+    guard process.code[index].isWatched, let table = process.code[index].sites else {
       return .passes(keepsBreakpoint: false)
     }
     if table.entry(at: offset) != nil, stalls.search.reach(offset, of: table) {
-      arm(table.sites(ofFunctionAt: offset), of: &process.code[place], in: thread, isFirst: true)
+      arm(table.sites(ofFunctionAt: offset), of: &process.code[index], in: thread, isFirst: true)
     }
-    guard let budget = process.code[place].budgets[offset],
+    guard let budget = process.code[index].budgets[offset],
       let (site, instruction) = table.site(at: offset),
-      !process.code[place].dormant.contains(instruction)
+      !process.code[index].dormant.contains(instruction)
     else { return .passes(keepsBreakpoint: false) }
     let (actor, address): (Actor, Int) = (Actor(thread, in: table), thread.registers.instruction)
     let hasRival: Bool = actor.isGoroutine || kernel.table.mayAct(besides: thread)
@@ -100,15 +114,15 @@ final class SiteWatch {
       return .isHeld(outcome)
     }
     // Goroutines are held only while their breakpoint stands, but a hot loop must not pay for that for ever.
-    let isAwaited: Bool = budget > -32 && holds.contains { $0.address == address }
+    let isAwaited: Bool = budget > -Self.mostOverdraft && holds.contains { $0.address == address }
     guard left > 0 || isAwaited else {
-      process.code[place].budgets[offset] = nil
+      process.code[index].budgets[offset] = nil
       holds.removeAll { $0.address == address }
       return .passes(keepsBreakpoint: false)
     }
-    process.code[place].budgets[offset] = min(left, budget - 1)
+    process.code[index].budgets[offset] = min(left, budget - 1)
     guard !hasRival else { return .passes(keepsBreakpoint: true) }
-    process.code[place].dormant.append(instruction)
+    process.code[index].dormant.append(instruction)
     process.hasDormantSites = true
     return .passes(keepsBreakpoint: false)
   }
@@ -127,22 +141,22 @@ final class SiteWatch {
 
   /// Begins a stall, or goes on with one; nil if the actor may pass.
   private func hold(_ actor: Actor, at site: Site?) -> Preemptor.Outcome? {
-    let (now, thread): (Int64, TracedThread) = (kernel.clock.now, actor.thread)
-    if let place = holds.firstIndex(where: { $0.actor == actor.key }) {
-      guard now < holds[place].span.upperBound, actor.isGoroutine else {
-        holds.remove(at: place)
+    let (now, thread): (ProgramInstant, TracedThread) = (kernel.clock.now, actor.thread)
+    if let index = holds.firstIndex(where: { $0.actor == actor.key }) {
+      guard now < holds[index].span.upperBound, actor.isGoroutine else {
+        holds.remove(at: index)
         if let site { stalls.noteRival(actor, in: site.function, of: kernel) }
         return nil
       }
-      thread.stall(until: now + slice(of: holds[place], at: now))
+      thread.stall(until: now + slice(of: holds[index], at: now))
       actor.yield(in: kernel)
       return .isPreempted
     }
-    // A process may have ended while it was held.
-    holds.removeAll { $0.span.upperBound + 1_000_000_000 < now }
+    holds.removeAll { $0.span.upperBound + Self.holdExpiry < now }
     guard let site, !actor.isGoroutine || holds.count < Self.mostGoroutinesHeld,
       let length = stalls.stall(of: actor, at: site, isManaged: actor.isGoroutine, in: kernel)
     else { return nil }
+    assert(!holds.contains { $0.actor == actor.key }, "an actor is held at one site at most")
     holds.append(
       Hold(actor: actor.key, address: thread.registers.instruction, span: now..<now + length))
     if actor.isGoroutine { actor.yield(in: kernel) } else { thread.stall(until: now + length) }
@@ -150,10 +164,14 @@ final class SiteWatch {
   }
 
   /// A goroutine comes back when no other can run; then time passes for its thread, and it yields again.
-  private func slice(of hold: Hold, at now: Int64) -> Int64 {
-    let wanted: Int64 = min(
-      hold.span.upperBound - now, max(1_000_000, (now - hold.span.lowerBound) / 2))
-    return holds.reduce(wanted) { min($0, max(abs($1.span.upperBound - now), Self.leastSlice)) }
+  private func slice(of hold: Hold, at now: ProgramInstant) -> Nanoseconds {
+    assert(now < hold.span.upperBound, "the hold is not over")
+    let wanted: Nanoseconds = min(
+      hold.span.upperBound - now, max(Self.firstSlice, (now - hold.span.lowerBound) / 2))
+    return holds.reduce(wanted) { (shortest: Nanoseconds, other: Hold) in
+      let distance: Nanoseconds = Nanoseconds(abs((other.span.upperBound - now).count))
+      return min(shortest, max(distance, Self.leastSlice))
+    }
   }
 }
 #endif

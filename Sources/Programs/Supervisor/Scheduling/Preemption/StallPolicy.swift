@@ -1,111 +1,219 @@
 #if os(Linux)
 import Determinism
 
-/// Decides which hits of sites stall, and for how long; each seed draws one way.
+/// Decides whether a thread that arrives at a `Site` is delayed there, and for how long, in order to provoke races.
 ///
-/// Computing takes no virtual time, so even a short stall lets the other threads run until they wait.
+/// An arrival is called a hit, and a delay a stall. Computing takes no virtual time, so even a short stall lets the
+/// other threads run until they wait. No one strategy finds every race, so each seed draws one of four for each node.
+///
+/// The chance of a stall falls as 1 / n with the number of hits. So a loop of n laps gets about log n stalls: a hot
+/// site cannot use up the run's time, and yet no hit is beyond all seeds. The numbers below trade the chance to hit
+/// a race against the time that stalls take. A change of any of them changes what a seed does.
 struct StallPolicy {
-  private enum Way {
-    /// Short stalls, independent of each other, at one in so many first hits of a lock.
+  private enum Strategy {
+    /// Independent stalls of any length; the first hit of a lock stalls with a chance of 1 in `oneIn`.
     case scattered(oneIn: UInt64)
-    /// Stalls of like lengths at most hits, so that threads advance in a close, random order.
+    /// Short stalls of similar lengths at most hits, so that threads advance in a close, random order.
+    ///
+    /// Stalls of very different lengths rarely give an order that needs two thread switches.
     case interleaved(isAtLocksOnly: Bool)
-    /// As in PCT, each thread has a priority, which drops at a few drawn hits. A low one waits longer at each lock.
+    /// Each thread has a priority, which drops at a few random hits, and a low one waits longer at each lock.
+    ///
+    /// This follows PCT (probabilistic concurrency testing), with delays in place of a strict order.
     case priorities
-    /// Every thread that arrives at one site waits there, while the others go on.
+    /// A site closes for a while like a gate: every thread that arrives waits there, while the others go on.
     case gates
   }
 
-  /// A stall lasts a microsecond times a power of two below this one.
-  private static let powers: UInt64 = 14
-  /// Stalls take a tenth of the time and this much more; beyond that they are cut to `brief`.
-  private static let (allowance, brief): (Int64, Int64) = (200_000_000, 40_000)
+  /// The lengths of stalls, as exponents: 0 stands for a microsecond, and each step doubles that.
+  ///
+  /// The width of a race's window is unknown, so a drawn length is uniform in its exponent.
+  private enum Exponent {
+    /// Drawn exponents are below this, so the longest drawn stall is 8 ms.
+    static let limit: UInt64 = 14
+    /// A gate stays closed for at least 256 µs, so that further threads can arrive at it.
+    static let leastOfGate: UInt64 = 8
+    /// A restart is held for at least 2 ms, so that a fault has time to strike before the recovery.
+    static let leastOfRestart: UInt64 = 11
+    /// A thread whose priority drops waits for at least 4 ms, longer than any priority makes a thread wait.
+    static let leastOfDemotion: UInt64 = 12
+  }
 
-  private let way: Way
+  /// How many times rarer stalls are at a store than at a lock, around which most races lie.
+  private static let storeRarity: UInt64 = 2
+  /// How many times rarer stalls are at a load or a call than at a lock; most sites are of these kinds.
+  private static let otherRarity: UInt64 = 6
+  /// One exit in this many is not stalled, so that the order in which the exit comes first is tested too.
+  ///
+  /// The others get the longest stall, since an exit would end threads that nobody joins before they could race.
+  private static let unstalledExitOneIn: UInt64 = 4
+
+  /// `scattered`: the chance of a stall halves after this many hits of a site by one thread.
+  private static let scatteredHalfLife: UInt64 = 4
+  /// `interleaved`: the chance of a stall starts at 1 for a lock, and halves after this many hits.
+  private static let interleavedHalfLife: UInt64 = 16
+  /// `interleaved`: the shortest stall.
+  private static let shortestInterleaving: Nanoseconds = .microseconds(4)
+  /// `interleaved`: how many lengths there are, each twice the last, so the longest is 128 µs.
+  private static let interleavingLengths: UInt64 = 6
+
+  /// `priorities`: a thread starts with a random rank below this one, and has this one after its priority drops.
+  ///
+  /// Rank 0 never waits, and rank r waits 4^r µs.
+  private static let lowestRank: UInt64 = 5
+  /// `priorities`: at a lock, the priority drops with a chance of this number in `hits + demotionOffset`.
+  private static let demotionWeight: UInt64 = 3
+  /// `priorities`: keeps the chance of a drop at the first hits down to about 1 in 7.
+  private static let demotionOffset: UInt64 = 20
+  /// `priorities`: the chance of a drop stops falling after this many hits, so that a long run still has some.
+  private static let mostDemotionHits: UInt64 = 500
+
+  /// `gates`: in a small program, the first hit of a lock or a store closes its gate with a chance of 1 in this.
+  private static let gateOneIn: Int = 4
+  /// `gates`: each time this many more sites have been hit, `gateOneIn` grows by 1, or a large program would crawl.
+  private static let sitesPerGateStep: Int = 32
+  /// `gates`: the most by which `gateOneIn` grows.
+  private static let mostGateSteps: Int = 20
+  /// `gates`: how many times rarer the first thread closes a gate, since it mostly starts the others.
+  private static let firstThreadRarity: UInt64 = 2
+  /// `gates`: each waiting thread goes on up to this long after the gate opens, so they leave in a random order.
+  private static let gateJitter: Nanoseconds = .microseconds(50)
+
+  /// In the long run, some thread is in a full-length stall for at most one part in this many of the time.
+  private static let timePerStalledTime: Int64 = 10
+  /// How much stalled time may be spent ahead of that share, so that a short test can be stalled throughout.
+  private static let allowance: Nanoseconds = .milliseconds(200)
+  /// The length to which stalls are cut once the allowance is spent; it still changes the order of threads.
+  private static let briefStall: Nanoseconds = .microseconds(40)
+
+  private let strategy: Strategy
   private let draw: Draw
   private var order: StartOrder?
-  /// By site: its hits, and when its gate opens.
-  private var gates: [UInt64: (hits: UInt64, opening: Int64)] = [:]
+  /// For each site, by its key: how often it has been hit, and when its gate opens.
+  private var gates: [UInt64: (hits: UInt64, opening: ProgramInstant)] = [:]
+  /// The rank of each thread or goroutine under `priorities`, by the key of its `Actor`.
   private var ranks: [UInt64: UInt64] = [:]
+  /// The number of hits at all sites but exits.
   private var hits: UInt64 = 0
-  /// The end of the last stall, and the time by which all so far will be paid for.
-  private var (busyUntil, paidAt): (Int64, Int64) = (0, 0)
+  /// When the last of the stalls so far ends.
+  private var busyUntil: ProgramInstant = .start
+  /// When enough time will have passed for the stalls so far to be within their share of it.
+  private var paidAt: ProgramInstant = .start
 
   init(by draw: Draw) {
     (self.draw, order) = (draw, StartOrder(by: draw.purpose(3 << 32)))
-    way =
+    strategy =
       switch draw.below(10) {
+      // 20 % of the seeds, with 1 in 2, 4 or 8.
       case 0, 1: .scattered(oneIn: 2 << draw.purpose(1).below(3))
+      // 30 %, two thirds of them only at locks.
       case 2...4: .interleaved(isAtLocksOnly: draw.purpose(1).below(3) > 0)
+      // 10 %.
       case 5: .priorities
+      // 40 %.
       default: .gates
       }
   }
 
-  /// `count` is the actor's number of hits at the site, with this one, and `luck` is keyed by all three.
-  mutating func stall(of actor: Actor, at site: Site, count: UInt64, by luck: Draw, now: Int64)
-    -> Int64?
-  {
+  /// Returns how long a thread or goroutine is stalled at a site, or nil if it passes.
+  ///
+  /// `count` is the actor's number of hits at the site, including this one. `hitDraw` is keyed by all three.
+  mutating func stall(
+    of actor: Actor, at site: Site, count: UInt64, by hitDraw: Draw, now: ProgramInstant
+  ) -> Nanoseconds? {
+    assert(count >= 1, "the count includes this hit")
     guard site.kind != .exit else {
-      return luck.below(4) == 0 ? nil : afford(1_000 << Self.powers, at: now)
+      let isStalled: Bool = hitDraw.below(Self.unstalledExitOneIn) != 0
+      return isStalled ? afford(Self.length(ofExponent: Exponent.limit), at: now) : nil
     }
-    let rarity: UInt64 = site.kind == .synchronization ? 1 : site.kind == .store ? 2 : 6
+    let rarity: UInt64 =
+      site.kind == .synchronization ? 1 : site.kind == .store ? Self.storeRarity : Self.otherRarity
     hits += 1
-    if actor.isGoroutine, let length = order?.stall(of: actor, by: luck.purpose(5), now: now) {
+    if actor.isGoroutine, let length = order?.stall(of: actor, by: hitDraw.purpose(5), now: now) {
       return afford(length, at: now)
     }
-    // A long stall would cost those that go ahead their lead.
+    // A long stall would cost the goroutines that go ahead their lead.
     let isAhead: Bool = actor.isGoroutine && order?.isDepthFirst == true
-    switch isAhead ? .interleaved(isAtLocksOnly: true) : way {
+    let earlierHits: UInt64 = count - 1
+    switch isAhead ? .interleaved(isAtLocksOnly: true) : strategy {
     case .scattered(let oneIn):
-      guard luck.below(oneIn * rarity * (count + 3)) < 4 else { return nil }
-      return afford(Self.length(by: luck, from: 0), at: now)
+      let odds: UInt64 = oneIn * rarity * (earlierHits + Self.scatteredHalfLife)
+      guard hitDraw.below(odds) < Self.scatteredHalfLife else { return nil }
+      return afford(Self.length(by: hitDraw, from: 0), at: now)
     case .interleaved(let isAtLocksOnly):
-      guard rarity == 1 || !isAtLocksOnly, luck.below(rarity * (count + 15)) < 16 else {
+      let odds: UInt64 = rarity * (earlierHits + Self.interleavedHalfLife)
+      guard rarity == 1 || !isAtLocksOnly, hitDraw.below(odds) < Self.interleavedHalfLife else {
         return nil
       }
-      return afford(4_000 << luck.purpose(1).below(6), at: now)
-    case .priorities:
-      let rank: UInt64 = ranks[actor.key] ?? draw.purpose(actor.key).below(5)
-      let isNew: Bool = ranks.updateValue(rank, forKey: actor.key) == nil
-      guard luck.below(rarity * (min(hits, 500) + 20)) >= 3 else {
-        ranks[actor.key] = 5
-        return afford(Self.length(by: luck, from: Self.powers - 2), at: now)
-      }
-      return rank > 0 && (isNew || rarity == 1) ? afford(1_000 << (2 * rank), at: now) : nil
-    case .gates: return gate(actor, at: site, by: luck, now: now)
+      let doublings: UInt64 = hitDraw.purpose(1).below(Self.interleavingLengths)
+      return afford(Self.shortestInterleaving.doubled(times: doublings), at: now)
+    case .priorities: return stall(byRankOf: actor, rarity: rarity, by: hitDraw, now: now)
+    case .gates: return gate(actor, at: site, by: hitDraw, now: now)
     }
   }
 
-  private mutating func gate(_ actor: Actor, at site: Site, by luck: Draw, now: Int64) -> Int64? {
-    var gate: (hits: UInt64, opening: Int64) = gates[site.key] ?? (0, .min)
+  private mutating func stall(
+    byRankOf actor: Actor, rarity: UInt64, by hitDraw: Draw, now: ProgramInstant
+  ) -> Nanoseconds? {
+    let rank: UInt64 = ranks[actor.key] ?? draw.purpose(actor.key).below(Self.lowestRank)
+    let isNew: Bool = ranks.updateValue(rank, forKey: actor.key) == nil
+    let odds: UInt64 = rarity * (min(hits, Self.mostDemotionHits) + Self.demotionOffset)
+    guard hitDraw.below(odds) >= Self.demotionWeight else {
+      ranks[actor.key] = Self.lowestRank
+      return afford(Self.length(by: hitDraw, from: Exponent.leastOfDemotion), at: now)
+    }
+    guard rank > 0, isNew || rarity == 1 else { return nil }
+    return afford(Self.length(ofExponent: 2 * rank), at: now)
+  }
+
+  private mutating func gate(_ actor: Actor, at site: Site, by hitDraw: Draw, now: ProgramInstant)
+    -> Nanoseconds?
+  {
+    var gate: (hits: UInt64, opening: ProgramInstant) = gates[site.key] ?? (0, .distantPast)
     gate.hits += 1
     defer { gates[site.key] = gate }
-    // The first thread mostly starts the others, and a large program has too many sites to close one in four.
-    let odds: UInt64 =
-      (site.kind == .other ? 6 : 1) * (actor.isFirst ? 2 : 1)
-      * UInt64(4 + min(gates.count / 32, 20))
-      * (2 * gate.hits - 1)
-    if gate.opening <= now, luck.below(odds) == 0 {
-      gate.opening = now + afford(Self.length(by: luck, from: Self.powers - 6), at: now)
+    let ofKind: UInt64 = site.kind == .other ? Self.otherRarity : 1
+    let ofActor: UInt64 = actor.isFirst ? Self.firstThreadRarity : 1
+    let ofProgram: Int =
+      Self.gateOneIn + min(gates.count / Self.sitesPerGateStep, Self.mostGateSteps)
+    // 1, 3, 5 and so on, which favours the first hit of a site.
+    let ofHit: UInt64 = 2 * gate.hits - 1
+    if gate.opening <= now, hitDraw.below(ofKind * ofActor * UInt64(ofProgram) * ofHit) == 0 {
+      gate.opening = now + afford(Self.length(by: hitDraw, from: Exponent.leastOfGate), at: now)
     }
-    return now < gate.opening ? gate.opening - now + Int64(luck.purpose(3).below(50_000)) : nil
+    guard now < gate.opening else { return nil }
+    let jitter: UInt64 = hitDraw.purpose(3).below(UInt64(Self.gateJitter.count))
+    return (gate.opening - now) + Nanoseconds(Int64(jitter))
   }
 
-  /// Half of the seeds stall every restart.
-  func stallOfRestart(by luck: Draw) -> Int64? {
-    draw.purpose(2).happens(.percent(50)) ? Self.length(by: luck, from: Self.powers - 3) : nil
+  /// Returns how long a restarted server is held before its first instruction, or nil if it is not.
+  ///
+  /// Half of the seeds hold every restart of the node, and the others none.
+  func stallOfRestart(by hitDraw: Draw) -> Nanoseconds? {
+    draw.purpose(2).happens(.percent(50))
+      ? Self.length(by: hitDraw, from: Exponent.leastOfRestart) : nil
   }
 
-  private static func length(by luck: Draw, from least: UInt64) -> Int64 {
-    1_000 << (least + luck.purpose(1).below(powers - least))
+  private static func length(ofExponent exponent: UInt64) -> Nanoseconds {
+    Nanoseconds.microseconds(1).doubled(times: exponent)
   }
 
-  /// So that stalls do not add up to a slow machine, on which timeouts expire.
-  private mutating func afford(_ wanted: Int64, at now: Int64) -> Int64 {
-    let length: Int64 = paidAt - now < 10 * Self.allowance ? wanted : min(wanted, Self.brief)
-    paidAt = max(paidAt, now) + 10 * max(0, now + length - max(now, busyUntil))
-    busyUntil = max(busyUntil, now + length)
+  /// Draws a length whose exponent is at least `least`.
+  private static func length(by hitDraw: Draw, from least: UInt64) -> Nanoseconds {
+    length(ofExponent: least + hitDraw.purpose(1).below(Exponent.limit - least))
+  }
+
+  /// Books a stall and returns its length, which is cut short if stalls have had more than their share of the time.
+  ///
+  /// Otherwise stalls would add up to a slow machine, on which timeouts expire. Overlapping stalls count once.
+  private mutating func afford(_ wanted: Nanoseconds, at now: ProgramInstant) -> Nanoseconds {
+    assert(wanted > .zero, "a stall takes time")
+    let isAffordable: Bool = paidAt - now < Self.allowance * Self.timePerStalledTime
+    let length: Nanoseconds = isAffordable ? wanted : min(wanted, Self.briefStall)
+    let end: ProgramInstant = now + length
+    let added: Nanoseconds = max(.zero, end - max(now, busyUntil))
+    paidAt = max(paidAt, now) + added * Self.timePerStalledTime
+    busyUntil = max(busyUntil, end)
     return length
   }
 }

@@ -6,15 +6,22 @@ import Determinism
 /// Go runs the newest first, and a short stall lets any other finish. So independent stalls seldom let one goroutine
 /// get far ahead of several others.
 struct StartOrder {
-  private static let (places, spacing): (UInt64, Int64) = (8, 1_000_000)
-  /// So many are all held; of further ones a falling share is.
-  private static let few: UInt64 = 32
+  /// The number of start times among which each goroutine of a generation draws; more make ties rarer and runs longer.
+  private static let slots: UInt64 = 8
+  /// The time between two start times, in which one goroutine can get far ahead of the next.
+  private static let spacing: Nanoseconds = .milliseconds(1)
+  /// Up to this many goroutines are all delayed, and the nth after that with a chance of this number in n.
+  ///
+  /// Otherwise a program that starts a goroutine for each request would crawl.
+  private static let alwaysDelayed: UInt64 = 32
 
   /// Whether those that appear meanwhile go ahead of the waiting ones; otherwise they form the next generation.
   let isDepthFirst: Bool
   private var actors: Set<UInt64> = []
-  /// When the places of the newest generation begin, and when its first and its last member start.
-  private var (base, first, last): (Int64, Int64, Int64) = (0, 0, 0)
+  /// The instant from which the start times of the newest generation count.
+  private var base: ProgramInstant = .start
+  /// When the first and the last member of the newest generation start.
+  private var (first, last): (ProgramInstant, ProgramInstant) = (.start, .start)
 
   /// Nil for half of the seeds.
   init?(by draw: Draw) {
@@ -23,15 +30,16 @@ struct StartOrder {
   }
 
   /// Nil unless this is the first site to which a goroutine comes.
-  mutating func stall(of actor: Actor, by luck: Draw, now: Int64) -> Int64? {
+  mutating func stall(of actor: Actor, by draw: Draw, now: ProgramInstant) -> Nanoseconds? {
     guard !actor.isFirst, actors.insert(actor.key).inserted,
-      luck.below(UInt64(actors.count)) < Self.few
+      draw.below(UInt64(actors.count)) < Self.alwaysDelayed
     else { return nil }
     if first <= now {
       guard !isDepthFirst || last <= now else { return nil }
-      (base, first) = (max(now, last), .max)
+      (base, first) = (max(now, last), .never)
     }
-    let start: Int64 = max(base, now) + Self.spacing * Int64(1 + luck.purpose(1).below(Self.places))
+    let slot: UInt64 = 1 + draw.purpose(1).below(Self.slots)
+    let start: ProgramInstant = max(base, now) + Self.spacing * Int64(slot)
     (first, last) = (min(first, start), max(last, start))
     return start - now
   }

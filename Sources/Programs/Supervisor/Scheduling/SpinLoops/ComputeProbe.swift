@@ -4,8 +4,12 @@
 /// A consumer reads the clock once for each record, and a runtime's scheduler at each switch. Only the first may be
 /// charged much for a reading.
 struct ComputeProbe {
+  /// A thread that runs this many instructions between two readings computes; a scheduler's switch takes fewer.
   private static let leastInstructions: Int = 10_000
+  /// A thread that runs this many instructions between two readings is charged `ThreadLoad`'s higher rate.
   private static let heavyInstructions: Int = 200_000
+  /// After a probe at n readings, the next is due at `backoff * n + leastGap` readings, since single steps are slow.
+  private static let (backoff, leastGap): (Int64, Int64) = (4, 1_000)
   /// A lap may have several readings and log lines close together.
   private static let turns: Int = 8
 
@@ -24,7 +28,7 @@ struct ComputeProbe {
 
   mutating func note(readings count: Int64) {
     readings += count
-    if readings > due { (turnsLeft, due) = (Self.turns, 4 * readings + 1_000) }
+    if readings > due { (turnsLeft, due) = (Self.turns, Self.backoff * readings + Self.leastGap) }
   }
 
   /// Counts how far a thread gets without a system call; only one that is known to compute is followed for long.

@@ -15,16 +15,21 @@ final class Interrupter: Sendable {
   /// Of one stretch of computing: the processor time when it was first seen, and after how much it is interrupted.
   private struct Watch {
     var stretch: Int = -1
-    var start: Int64?
-    var userTime: Int64 = 0
-    var due: Int64 = 0
-    var used: Int64 = 0
+    var start: RawDuration?
+    var userTime: RawDuration = 0
+    var due: RawDuration = 0
+    var used: RawDuration = 0
   }
 
   /// How often `look` is to be called.
-  static let interval: Int64 = 4_000_000
+  static let interval: RawDuration = 4_000_000
 
-  private let limit: Int64
+  /// Each interruption comes after this many times the processor time of the last, so long computations see few.
+  private static let backoff: Int64 = 4
+  /// An interruption that is brought forward still waits for this many of the watchdog's intervals.
+  private static let leastIntervalsBetween: Int64 = 8
+
+  private let limit: RawDuration
   private let phase: Atomic<Phase> = Atomic(.stopped)
   /// Counts the stops, but for the interruptions.
   private let stretch: Atomic<Int> = Atomic(0)
@@ -33,17 +38,18 @@ final class Interrupter: Sendable {
   private let watch: Mutex<Watch> = Mutex(Watch())
 
   /// One interruption comes when a thread reaches a limit of processor time.
-  init(limit: Int64) {
+  init(limit: RawDuration) {
     self.limit = limit
   }
 
   /// The processor time that the interrupted thread had used since its last other stop.
-  var usedTime: Int64 {
+  var usedTime: RawDuration {
     watch.withLock { $0.stretch == stretch.load(ordering: .relaxed) ? $0.used : 0 }
   }
 
   /// Notes that a thread has been resumed.
   func begin(_ thread: TracedThread) {
+    assert(phase.load(ordering: .relaxed) == .stopped, "one thread of a program runs at a time")
     target.store(Int(thread.process.identifier) << 32 | Int(thread.identifier), ordering: .relaxed)
     phase.store(.running, ordering: .releasing)
   }
@@ -52,6 +58,7 @@ final class Interrupter: Sendable {
   func end() -> Bool {
     while true {
       let seen: Phase = phase.load(ordering: .acquiring)
+      assert(seen != .stopped, "every end follows a begin")
       if seen == .signalling {
         sched_yield()
       } else if phase.compareExchange(expected: seen, desired: .stopped, ordering: .relaxed)
@@ -67,11 +74,13 @@ final class Interrupter: Sendable {
 
   /// Brings the next interruption forward, but not so far that a long scan of memory would be seen at each.
   func interruptAgainSoon() {
-    watch.withLock { $0.due = min($0.used + max($0.used / 2, 8 * Self.interval), limit) }
+    watch.withLock {
+      $0.due = min($0.used + max($0.used / 2, Self.leastIntervalsBetween * Self.interval), limit)
+    }
   }
 
   /// Takes some processor time of the running thread off its account.
-  func excuse(_ time: Int64) { watch.withLock { $0.start? += time } }
+  func excuse(_ time: RawDuration) { watch.withLock { $0.start? += time } }
 
   /// Called by the watchdog's thread.
   func look() {
@@ -104,12 +113,12 @@ final class Interrupter: Sendable {
       return false
     }
     watch.used = total - start
-    watch.due = watch.used < limit ? min(4 * watch.used, limit) : .max
+    watch.due = watch.used < limit ? min(Self.backoff * watch.used, limit) : .max
     return true
   }
 
   /// Only one thread of a process runs, so the clocks of the process are its own.
-  static func time(of process: pid_t, isTotal: Bool) -> Int64 {
+  static func time(of process: pid_t, isTotal: Bool) -> RawDuration {
     var time = timespec()
     clock_gettime(~process << 3 | (isTotal ? 2 : 1), &time)
     return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)

@@ -1,15 +1,25 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
 /// Makes a busy thread spend the time that it owes, between two of its calls, while other threads go on.
 struct Pacer {
   /// Go's monitor looks every 10 ms, and preempts a goroutine that it has seen running twice.
-  private static let goroutineSlice: Int64 = 20_000_000
+  private static let goroutineSlice: Nanoseconds = .milliseconds(20)
+  /// The most single steps spent on getting from Go's scheduler into a goroutine; each costs about a system call.
   private static let mostStepsToGoroutine: Int = 3_000
-  private static let getCPU: Int? = (0..<512).first { CallTable.row(of: $0).name == "getcpu" }
+  /// Each time this many searches for a goroutine have failed, the time until the next one doubles.
+  private static let vainSearchesPerDoubling: Int = 8
+  /// The time between two searches for a goroutine doubles at most this often, to about 20 s.
+  private static let mostDoublings: Int = 10
+  /// The numbers of all system calls are below this.
+  private static let callNumberLimit: Int = 512
+  private static let getCPU: Int? = (0..<callNumberLimit).first {
+    CallTable.row(of: $0).name == "getcpu"
+  }
   /// By number: whether a call reads or writes.
-  private static let transfers: [Bool] = (0..<512).map { number in
+  private static let transfers: [Bool] = (0..<callNumberLimit).map { number in
     CallTable.readingAndWriting.rows.contains { $0.number == number }
       || ["send", "recv"].contains(where: CallTable.row(of: number).name.hasPrefix)
   }
@@ -28,7 +38,7 @@ struct Pacer {
       readings: isBatch ? ProgramImage.fastReadings + 1 : isPolling ? 1 : 0, isTransfer: isTransfer)
     if isTransfer { kernel.clock.noteOutput() }
     guard let debt = thread.load.takeDebt() else { return }
-    thread.load.unseenTime += debt
+    thread.load.unseenTime = thread.load.unseenTime + debt
     stall(thread, for: kernel.clock.varying(debt))
   }
 
@@ -50,13 +60,13 @@ struct Pacer {
     guard hasWaited, let call = thread.call else { return }
     thread.load.endWait(
       after: kernel.clock.pauses, at: kernel.clock.now, isAtFutex: call.row.name == "futex")
-    let hasExpired: Bool = call.deadline ?? .max <= kernel.clock.now
+    let hasExpired: Bool = call.deadline ?? .never <= kernel.clock.now
     if call.isDozing {
       guard hasExpired else { return }
-      thread.load.unseenTime += VirtualClock.dozingTime
+      thread.load.unseenTime = thread.load.unseenTime + VirtualClock.dozingTime
       if thread.load.hasFailed { kernel.retries.extend(by: VirtualClock.dozingTime) }
     } else {
-      thread.load.unseenTime = 0
+      thread.load.unseenTime = .zero
       if hasExpired, thread.load.hasFailed { kernel.retries.notePause() }
     }
   }
@@ -71,9 +81,11 @@ struct Pacer {
       }
     }
     // A ticker keeps the scheduler busy although all goroutines are blocked, and each search takes many steps.
-    guard thread.load.unseenTime >= Self.goroutineSlice << min(thread.load.vainSearches / 8, 10)
+    let doublings: Int = min(
+      thread.load.vainSearches / Self.vainSearchesPerDoubling, Self.mostDoublings)
+    guard thread.load.unseenTime >= Self.goroutineSlice.doubled(times: UInt64(doublings))
     else { return .goesOn }
-    thread.load.unseenTime = 0
+    thread.load.unseenTime = .zero
     guard thread.isInGoroutine == false, thread.catchesPreemptionSignal else { return .goesOn }
     return preemptor.stepping(thread, work: stallInGoroutine)
   }
@@ -92,7 +104,7 @@ struct Pacer {
     return .goesOn
   }
 
-  private func stall(_ thread: TracedThread, for time: Int64) {
+  private func stall(_ thread: TracedThread, for time: Nanoseconds) {
     thread.stall(until: kernel.clock.now + time)
     kernel.clock.noteComputing(for: time)
     if thread.load.hasFailed { kernel.retries.extend(by: time) }

@@ -8,21 +8,23 @@ import Determinism
 /// count of the laps. Any other computation is preempted only after the spin limit, wherever it then is.
 struct Preemptor {
   /// What it remembers about one thread.
-  struct Memory {
+  struct ThreadState {
     /// When its time slice ends, if it is preempted.
-    fileprivate(set) var deadline: Int64?
+    fileprivate(set) var deadline: ProgramInstant?
     /// The virtual time for which it has been preempted since it last waited.
-    fileprivate var spent: Int64 = 0
+    fileprivate var spent: Nanoseconds = .zero
     /// Where it stands in a loop, if it was preempted in one.
-    fileprivate var spin: (loop: SpinLoop, place: Int)?
+    fileprivate var spin: (loop: SpinLoop, lapIndex: Int)?
     /// Until when it need not reach the spin limit again to be preempted.
-    fileprivate var slicedUntil: Int64 = .min
-    /// Of this turn: when it began, the stops that did not end it, and how often one loop was seen in a row.
-    fileprivate var start: Int64 = 0
+    fileprivate var slicedUntil: ProgramInstant = .distantPast
+    /// When the thread's current turn began.
+    fileprivate var start: ProgramInstant = .start
+    /// How many stops of the thread have not ended its current turn.
     fileprivate var stops: Int = 0
+    /// The loop in which the thread was last found during this turn, and how often in a row.
     fileprivate var sightings: (last: SpinSearch.Sighting, count: Int)?
 
-    mutating func noteWait() { (deadline, spent) = (nil, 0) }
+    mutating func noteWait() { (deadline, spent) = (nil, .zero) }
   }
 
   /// What has become of a thread that was looked at.
@@ -35,14 +37,22 @@ struct Preemptor {
   }
 
   /// A slice lasts as long as all before it, within these bounds: short spins end soon, and long ones cost little.
-  private static let slices: ClosedRange<Int64> = 50_000...10_000_000
+  private static let slices: ClosedRange<Nanoseconds> =
+    Nanoseconds.microseconds(50)...Nanoseconds.milliseconds(10)
   /// A scan of memory for a sentinel looks like a spin that counts, but not for long.
   private static let sightingsOfCounting: Int = 4
   /// A turn ends after so many stops, or so much virtual time; sooner if it follows a slice without a wait.
   private static let (mostStops, mostStopsAgain): (Int, Int) = (50_000, 100)
   /// An interpreter's loop goes on after short waits for its lock or its compiler.
-  private static let probation: Int64 = 50_000_000
-  private static let longestTurn: Int64 = 100_000_000
+  private static let probation: Nanoseconds = .milliseconds(50)
+  /// A turn ends at its next stop once it has taken this much virtual time, so that timers are not late by more.
+  private static let longestTurn: Nanoseconds = .milliseconds(100)
+  /// A search for a spin loop may take one single step for each this much processor time that the thread has used.
+  ///
+  /// A failed search takes about one lap, so it costs about a tenth of what the thread has computed.
+  private static let computingPerStep: RawDuration = 125_000
+  /// The bounds of the longest lap, in instructions, that a search looks for; the upper one bounds its real time.
+  private static let lapLimits: ClosedRange<Int> = 128...20_000
 
   let kernel: SimulatedKernel
   let reaper: Reaper
@@ -54,31 +64,32 @@ struct Preemptor {
   ///
   /// A Maelstrom node has no reason to compute beyond the spin limit, so it is left to the watchdog then.
   func starvesOthers(_ thread: TracedThread) -> Bool {
-    (kernel.host != nil || thread.preemption.spent <= limits.spin)
+    (kernel.host != nil || thread.preemption.spent.count <= limits.spin)
       && kernel.table.mayAct(besides: thread)
   }
 
   /// Begins a turn; a thread that still runs the loop in which it was preempted is preempted again.
   func beginTurn(of thread: TracedThread) -> Outcome {
-    let memory: Memory = thread.preemption
-    thread.preemption = Memory(
-      spent: memory.spent, slicedUntil: memory.slicedUntil, start: kernel.clock.now)
-    guard let (loop, place) = memory.spin, starvesOthers(thread) else { return .goesOn }
+    let state: ThreadState = thread.preemption
+    thread.preemption = ThreadState(
+      spent: state.spent, slicedUntil: state.slicedUntil, start: kernel.clock.now)
+    guard let (loop, lapIndex) = state.spin, starvesOthers(thread) else { return .goesOn }
     return stepping(thread) { stepper in
-      stepper.follow(loop, from: place, steps: loop.lap.count)
-        ? preempt(by: stepper, in: loop, from: place) : .goesOn
+      stepper.follow(loop, from: lapIndex, steps: loop.lap.count)
+        ? preempt(by: stepper, in: loop, from: lapIndex) : .goesOn
     }
   }
 
   /// Looks at a thread that has used some processor time since its last stop.
-  func inspect(_ thread: TracedThread, after time: Int64) -> Outcome {
+  func inspect(_ thread: TracedThread, after time: RawDuration) -> Outcome {
     guard starvesOthers(thread) else { return .goesOn }
     guard time < limits.spin, kernel.clock.now > thread.preemption.slicedUntil else {
       thread.preemption.slicedUntil = kernel.clock.now + Self.probation
       return preempt(thread, for: Self.slices.upperBound, saying: "wherever it computed")
     }
-    // A vain search takes about a lap, so it costs a tenth of what the thread has computed, and half at most.
-    let longestLap: Int = min(max(Int(time / max(125_000, 2 * watchdog.stepCost)), 128), 20_000)
+    // Where single steps are slow, a search still costs at most half of what the thread has computed.
+    let steps: Int = Int(time / max(Self.computingPerStep, 2 * watchdog.stepCost))
+    let longestLap: Int = min(max(steps, Self.lapLimits.lowerBound), Self.lapLimits.upperBound)
     return stepping(thread) { stepper in
       let earlier = thread.preemption.sightings.take()
       guard let sighting = SpinSearch.run(stepper, longestLap: longestLap) else { return .goesOn }
@@ -87,7 +98,7 @@ struct Preemptor {
         && earlier?.last.steadyRegisters == sighting.steadyRegisters
       let count: Int = isSame ? (earlier?.count ?? 0) + 1 : 1
       guard sighting.loop.isCounting, count < Self.sightingsOfCounting else {
-        return preempt(by: stepper, in: sighting.loop, from: sighting.place)
+        return preempt(by: stepper, in: sighting.loop, from: sighting.lapIndex)
       }
       thread.preemption.sightings = (sighting, count)
       return .isSuspected
@@ -97,10 +108,10 @@ struct Preemptor {
   /// Counts a stop that takes no turn, such as `stat` or `rdtsc`; a loop of those ends after a fixed number.
   func noteStop(of thread: TracedThread) -> Outcome {
     thread.preemption.stops += 1
-    let memory: Memory = thread.preemption
+    let state: ThreadState = thread.preemption
     guard
-      memory.stops > (memory.spent > 0 ? Self.mostStopsAgain : Self.mostStops)
-        || kernel.clock.now - memory.start > Self.longestTurn,
+      state.stops > (state.spent > .zero ? Self.mostStopsAgain : Self.mostStops)
+        || kernel.clock.now - state.start > Self.longestTurn,
       kernel.host != nil || starvesOthers(thread)
     else { return .goesOn }
     return preempt(thread, for: nextSlice(of: thread), saying: "in a loop of calls")
@@ -116,10 +127,11 @@ struct Preemptor {
   }
 
   /// The instruction is drawn anew for each slice, since the loop may hold a lock that another thread needs.
-  private func preempt(by stepper: Stepper, in loop: SpinLoop, from place: Int) -> Outcome {
+  private func preempt(by stepper: Stepper, in loop: SpinLoop, from lapIndex: Int) -> Outcome {
     let length: Int = loop.lap.count
+    assert(loop.lap.indices.contains(lapIndex), "the thread stands at an instruction of the loop")
     let target = Int(kernel.randomness.draw(.preemption).below(UInt64(length)))
-    guard stepper.follow(loop, from: place, steps: (target - place + length) % length) else {
+    guard stepper.follow(loop, from: lapIndex, steps: (target - lapIndex + length) % length) else {
       return .goesOn
     }
     stepper.thread.preemption.spin = (loop, target)
@@ -127,13 +139,15 @@ struct Preemptor {
     return preempt(stepper.thread, for: nextSlice(of: stepper.thread), saying: words)
   }
 
-  private func nextSlice(of thread: TracedThread) -> Int64 {
+  private func nextSlice(of thread: TracedThread) -> Nanoseconds {
     min(max(thread.preemption.spent, Self.slices.lowerBound), Self.slices.upperBound)
   }
 
-  private func preempt(_ thread: TracedThread, for slice: Int64, saying words: String) -> Outcome {
-    if thread.preemption.spent == 0 { kernel.log?.notePreemption(of: thread, saying: words) }
-    thread.preemption.spent += slice
+  private func preempt(_ thread: TracedThread, for slice: Nanoseconds, saying words: String)
+    -> Outcome
+  {
+    if thread.preemption.spent == .zero { kernel.log?.notePreemption(of: thread, saying: words) }
+    thread.preemption.spent = thread.preemption.spent + slice
     (thread.preemption.deadline, thread.isRunnable) = (kernel.clock.now + slice, false)
     kernel.clock.noteComputing(for: slice)
     return .isPreempted
@@ -145,6 +159,8 @@ extension TracedThread {
   var isRunning: Bool { isRunnable || preemption.deadline != nil }
 
   /// Keeps it from running, as if other work had its processor.
-  func stall(until deadline: Int64) { (preemption.deadline, isRunnable) = (deadline, false) }
+  func stall(until deadline: ProgramInstant) {
+    (preemption.deadline, isRunnable) = (deadline, false)
+  }
 }
 #endif

@@ -17,7 +17,8 @@ struct SpinLoop {
   let isCounting: Bool
 
   /// Takes a lap that begins anywhere; also returns where in the loop that is.
-  static func from(lap: [Step], isCounting: Bool) -> (loop: SpinLoop, place: Int) {
+  static func from(lap: [Step], isCounting: Bool) -> (loop: SpinLoop, lapIndex: Int) {
+    assert(!lap.isEmpty, "a loop has an instruction")
     let lowest: Int? = lap.map(\.address).min()
     let rotation = { (start: Int) in (lap[start...] + lap[..<start]).lazy.map(\.address) }
     let start: Int =

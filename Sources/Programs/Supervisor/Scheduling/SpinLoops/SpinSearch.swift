@@ -6,7 +6,7 @@ struct SpinSearch {
   /// A loop, where in it the thread now stands, and what its laps leave unchanged.
   struct Sighting {
     let loop: SpinLoop
-    let place: Int
+    let lapIndex: Int
     /// The general registers at the start of the loop; nil for one that counts.
     let steadyRegisters: [Int?]
   }
@@ -50,20 +50,20 @@ struct SpinSearch {
       isCounting = isCounting || !changes.isEmpty || earlier.statusFlags != later.statusFlags
     }
     let first: Int = registers.count - 1 - length
-    let (loop, place) = SpinLoop.from(
+    let (loop, lapIndex) = SpinLoop.from(
       lap: Array(steps.elements[first..<first + length]), isCounting: isCounting)
-    let start: Int = first + (length - place) % length
+    let start: Int = first + (length - lapIndex) % length
     let steady: [Int?] = zip(registers[start].general, registers[start - length].general)
       .map { $0 == $1 ? $0 : nil }
-    guard keepsFloatingRegisters(in: loop, from: place) else { return nil }
-    return Sighting(loop: loop, place: place, steadyRegisters: steady)
+    guard keepsFloatingRegisters(in: loop, from: lapIndex) else { return nil }
+    return Sighting(loop: loop, lapIndex: lapIndex, steadyRegisters: steady)
   }
 
   /// Runs two more laps; a comparison of floating-point numbers sets the same flags until it ends its loop.
-  private func keepsFloatingRegisters(in loop: SpinLoop, from place: Int) -> Bool {
+  private func keepsFloatingRegisters(in loop: SpinLoop, from lapIndex: Int) -> Bool {
     var states: [[UInt8]] = []
     for count in 0..<2 * loop.lap.count {
-      guard stepper.follow(loop, from: place + count, steps: 1) else { return false }
+      guard stepper.follow(loop, from: lapIndex + count, steps: 1) else { return false }
       states.append(Registers.floatingValues(of: stepper.thread.identifier))
     }
     return states[..<loop.lap.count] == states[loop.lap.count...]

@@ -4,6 +4,9 @@ import OrreryPlatform
 
 /// Runs a stopped thread one instruction at a time, in a way that the program cannot notice.
 final class Stepper {
+  /// An arm64 store-exclusive that has not come this many instructions after its load is no longer waited for.
+  private static let longestExclusivePair: Int = 32
+
   /// What the thread has reported in place of the end of a step; the tracer has to take it from there.
   private(set) var unexpected: Reaper.Report?
   private(set) var steps: Int64 = 0
@@ -72,17 +75,17 @@ final class Stepper {
 
   /// The same, but an exclusive pair is crossed whole.
   func stepAtomically() {
-    _ = (0..<32).allSatisfy { _ in step() && monitored != nil }
+    _ = (0..<Self.longestExclusivePair).allSatisfy { _ in step() && monitored != nil }
   }
 
   /// False if it is left to the processor, which then fails a store or raises a signal.
   private func emulate(_ access: ExclusiveAccess) -> Bool {
-    let (place, before): (Pointer<UInt8>, Int?) = (Pointer(access.address), monitored.take())
+    let (pointer, before): (Pointer<UInt8>, Int?) = (Pointer(access.address), monitored.take())
     if let stored = access.stored {
-      guard before == access.address, thread.write(all: stored, to: place) else { return false }
+      guard before == access.address, thread.write(all: stored, to: pointer) else { return false }
       access.finish(&thread.registers, [])
     } else {
-      guard let loaded = thread.read(access.size, at: place) else { return false }
+      guard let loaded = thread.read(access.size, at: pointer) else { return false }
       monitored = access.address
       access.finish(&thread.registers, loaded)
     }
@@ -91,8 +94,8 @@ final class Stepper {
   }
 
   /// Takes some steps from a place in a loop; false as soon as the thread leaves it.
-  func follow(_ loop: SpinLoop, from place: Int, steps: Int) -> Bool {
-    (1..<steps + 1).allSatisfy { step() && position == loop.lap[(place + $0) % loop.lap.count] }
+  func follow(_ loop: SpinLoop, from lapIndex: Int, steps: Int) -> Bool {
+    (1..<steps + 1).allSatisfy { step() && position == loop.lap[(lapIndex + $0) % loop.lap.count] }
   }
 }
 

@@ -28,8 +28,8 @@ struct AsyncCalls: ServerCallHandler {
   let call: CallContext
 
   /// Libraries look for a ring at the address of a context; an empty page makes them use the calls.
-  func setUp(capacity: UInt32, into place: Pointer<Int>) -> Treatment {
-    guard let given = thread.read(place) else { return .failure(EFAULT) }
+  func setUp(capacity: UInt32, into pointer: Pointer<Int>) -> Treatment {
+    guard let given = thread.read(pointer) else { return .failure(EFAULT) }
     guard given == 0, capacity > 0 else { return .failure(EINVAL) }
     guard capacity <= Self.mostEvents else { return .failure(EAGAIN) }
     let arguments: [Int: Int] = [
@@ -40,7 +40,7 @@ struct AsyncCalls: ServerCallHandler {
       guard address >= 0 else { return address }
       // Linux's ring has room for at least twice as many, and fills whole pages.
       process.asyncContexts[address] = AsyncContext(capacity: max(127, 2 * Int(capacity)))
-      thread.write(address, to: place)
+      thread.write(address, to: pointer)
       return 0
     }
   }
@@ -102,7 +102,7 @@ struct AsyncCalls: ServerCallHandler {
     let isSync: Bool = operation == .sync || operation == .syncData
     guard isSync || copy.flags & O_ACCMODE != (isRead ? O_WRONLY : O_RDONLY) else { return EBADF }
     let file: DiskFile? = self.file(request.descriptor) as? DiskFile
-    if let file { host.mount(of: file.disk)?.volume.noteAccess(to: file.data, by: host.place) }
+    if let file { host.mount(of: file.disk)?.volume.noteAccess(to: file.data, by: host.nodeIndex) }
     let result: Int =
       isSync ? 0 : isRead ? read(request, from: copy) : write(request, to: file, through: copy)
     let end = { [weak kernel] (error: Int32) in

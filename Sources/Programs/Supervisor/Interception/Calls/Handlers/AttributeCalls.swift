@@ -11,7 +11,7 @@ struct AttributeCalls: ServerCallHandler {
   let call: CallContext
 
   /// Like Linux's, the clock of files is coarser than the one that programs read.
-  private var now: Int64 { kernel.clock.epoch + host.disk.time.wall }
+  private var now: RawInstant { kernel.clock.epoch + host.disk.time.wall }
 
   private var ownIdentity: FileAttributes.Owner {
     let own: Credentials = UserCalls(call).credentials
@@ -28,12 +28,12 @@ struct AttributeCalls: ServerCallHandler {
         && ![target.location.whole, target.location.resolved ?? ""].contains {
           $0.isPath(within: NodePaths.scenario)
         }
-      let installed: Int64 = FileAttributes.time(
+      let installed: RawInstant = FileAttributes.time(
         seconds: Int64(real.st_mtim.tv_sec), nanoseconds: Int64(real.st_mtim.tv_nsec))
       return FileAttributes(time: isInstalled ? installed : kernel.clock.epoch)
     }
     // The disk notes writes by itself.
-    let modified: Int64 = kernel.clock.epoch + file.modified
+    let modified: RawInstant = kernel.clock.epoch + file.modified
     var known: FileAttributes = file.attributes ?? FileAttributes(time: modified)
     if known.modified != modified { known.changed = max(known.changed, modified) }
     known.modified = modified
@@ -114,7 +114,7 @@ extension AttributeCalls {
 
   /// `chown` and its kin.
   func setOwner(of path: Location, user: CallContext.Slot, group: CallContext.Slot) -> Treatment {
-    let real: Treatment = .rewrite(arguments: [user.place: -1, group.place: -1]) { result in
+    let real: Treatment = .rewrite(arguments: [user.index: -1, group.index: -1]) { result in
       guard result == 0, let target = path.file else { return result }
       guard user.value != -1 || group.value != -1 else {
         change(target)
@@ -138,24 +138,26 @@ extension AttributeCalls {
 
   /// `utimensat`, and with microseconds `utimes` and `futimesat`.
   func setTimes<Format: TimeFormat>(of path: Location, to given: Pointer<Format>) -> Treatment {
-    let times: [Int64?]? = (given.isNull ? nil : thread.read(2, at: given))?.map { time in
+    let times: [RawInstant?]? = (given.isNull ? nil : thread.read(2, at: given))?.map { time in
       guard time.fraction != FileTimes.omitted else { return nil }
       guard time.fraction != FileTimes.now else { return now }
       return FileAttributes.time(seconds: time.seconds, nanoseconds: time.fraction &* Format.unit)
     }
-    let both: [Int64?] = times ?? [now, now]
+    let both: [RawInstant?] = times ?? [now, now]
     return setTimes(of: path, access: both[0], modification: both[1])
   }
 
   /// `utime`.
   func setTimes(of path: Location, toSeconds given: Pointer<Int64>) -> Treatment {
-    let times: [Int64]? = (given.isNull ? nil : thread.read(2, at: given))?.map {
+    let times: [RawInstant]? = (given.isNull ? nil : thread.read(2, at: given))?.map {
       FileAttributes.time(seconds: $0, nanoseconds: 0)
     }
     return setTimes(of: path, access: times?[0] ?? now, modification: times?[1] ?? now)
   }
 
-  private func setTimes(of path: Location, access: Int64?, modification: Int64?) -> Treatment {
+  private func setTimes(of path: Location, access: RawInstant?, modification: RawInstant?)
+    -> Treatment
+  {
     guard access != nil || modification != nil else { return .execute }
     let real: Treatment = Treatment.execute.onSuccess { _ in
       change(path.file) {

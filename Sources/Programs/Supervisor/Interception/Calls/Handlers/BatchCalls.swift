@@ -9,12 +9,12 @@ struct BatchCalls: ServerCallHandler {
 
   let call: CallContext
 
-  private func message(_ place: Int, of list: Pointer<BatchEntry>, flags: Int) -> Transfer {
-    .message(list.advanced(by: place).cast(), flags: flags)
+  private func message(_ index: Int, of list: Pointer<BatchEntry>, flags: Int) -> Transfer {
+    .message(list.advanced(by: index).cast(), flags: flags)
   }
 
-  private func note(length: Int, of place: Int, in list: Pointer<BatchEntry>) {
-    thread.write(UInt32(length), to: list.advanced(by: place).field(\.length))
+  private func note(length: Int, of index: Int, in list: Pointer<BatchEntry>) {
+    thread.write(UInt32(length), to: list.advanced(by: index).field(\.length))
   }
 
   /// Only the first message waits for room.
@@ -25,17 +25,17 @@ struct BatchCalls: ServerCallHandler {
     guard count > 0, let file = simulated(SocketFile.self, number) else {
       return forward(number, list: list, count: count, flags: flags, isSending: true)
     }
-    for place in 0..<count {
+    for index in 0..<count {
       let transfer: Transfer = message(
-        place, of: list, flags: flags | (place == 0 ? 0 : MSG_DONTWAIT))
+        index, of: list, flags: flags | (index == 0 ? 0 : MSG_DONTWAIT))
       let treatment: Treatment = SocketTransfers(call).send(transfer, through: file)
       guard case .answer(let length) = treatment, length >= 0 else {
-        return place == 0 ? treatment : .answer(place)
+        return index == 0 ? treatment : .answer(index)
       }
-      note(length: length, of: place, in: list)
+      note(length: length, of: index, in: list)
       thread.call?.progress = 0
       guard transfer.bytes(in: thread, from: length, atMost: 0)?.hasMore == false else {
-        return .answer(place + 1)
+        return .answer(index + 1)
       }
     }
     return .answer(count)
@@ -54,20 +54,20 @@ struct BatchCalls: ServerCallHandler {
     let waitsForAll: Bool =
       file.isBlocking && flags & (Self.waitsForOne | MSG_DONTWAIT) == 0 && timeout.isNull
     // While it is held, its progress counts messages.
-    for place in (thread.call?.progress ?? 0)..<count {
+    for index in (thread.call?.progress ?? 0)..<count {
       let events: Int32 = file.events
-      if place > 0, events & POLLERR != 0 || !waitsForAll && events & POLLIN == 0 {
-        return .answer(place)
+      if index > 0, events & POLLERR != 0 || !waitsForAll && events & POLLIN == 0 {
+        return .answer(index)
       }
       thread.call?.progress = 0
       let treatment: Treatment = SocketTransfers(call).receive(
-        from: file, into: message(place, of: list, flags: flags & ~MSG_WAITALL))
-      thread.call?.progress = place
+        from: file, into: message(index, of: list, flags: flags & ~MSG_WAITALL))
+      thread.call?.progress = index
       if case .hold = treatment { return treatment }
       guard case .answer(let length) = treatment, length >= 0 else {
-        return place == 0 ? treatment : .answer(place)
+        return index == 0 ? treatment : .answer(index)
       }
-      note(length: length, of: place, in: list)
+      note(length: length, of: index, in: list)
     }
     return .answer(count)
   }
@@ -89,8 +89,8 @@ struct BatchCalls: ServerCallHandler {
       return .answer(1)
     case .rewrite(_, _, let finish): return .rewrite(arguments: [2: 1, 4: 0], finish: finish)
     case .execute where copy.ready(for: isSending ? POLLOUT : POLLIN) != 0:
-      let special: Int? = (1..<count).first { place in
-        let next: Transfer = message(place, of: list, flags: flags)
+      let special: Int? = (1..<count).first { index in
+        let next: Transfer = message(index, of: list, flags: flags)
         return next.controlBuffer(in: thread) != nil
           || isSending && SocketCalls(call).isForeign(next.recipient(in: thread))
       }

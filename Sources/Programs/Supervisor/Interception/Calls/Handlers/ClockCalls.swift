@@ -1,13 +1,19 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
 /// Clocks and sleeps.
 struct ClockCalls: CallHandler {
+  /// With `timer_slack`, this many sleeps in a row still take exactly their time.
+  private static let exactSleeps: Int = 2
+  /// With `timer_slack`, no sleep grows beyond this, which bounds how late a sleeper notices anything.
+  private static let longestSlack: RawDuration = 1_000_000
+
   let call: CallContext
 
   func read(_ identifier: Int32, into time: Pointer<TimeSpec>) -> Treatment {
-    let reading: Int64 = clock.reading(of: VirtualClock.Kind(identifier: identifier))
+    let reading: RawInstant = clock.reading(of: VirtualClock.Kind(identifier: identifier))
     return answer(0, writing: TimeSpec(nanoseconds: reading), to: time)
   }
 
@@ -28,12 +34,15 @@ struct ClockCalls: CallHandler {
   /// With `timer_slack`, a process that only sleeps oversleeps more each time, up to a millisecond.
   ///
   /// Go's monitor thread sleeps for 20 µs fifty times whenever its program falls idle.
-  private func stretched(_ span: Int64) -> Int64 {
-    let longest: Int64 = 1_000_000
-    guard process.sleepsInRow > 2, span < longest, kernel.host?.plan.hasTimerSlack == true else {
+  private func stretched(_ span: RawDuration) -> RawDuration {
+    guard process.sleepsInRow > Self.exactSleeps, span < Self.longestSlack,
+      kernel.host?.plan.hasTimerSlack == true
+    else {
       return span
     }
-    return min(longest, span << (2 * min(process.sleepsInRow - 2, 10)))
+    // Each further sleep is four times as long; after ten of them even a nanosecond has reached the bound.
+    let quadruplings: Int = min(process.sleepsInRow - Self.exactSleeps, 10)
+    return min(Self.longestSlack, span << (2 * quadruplings))
   }
 
   func sleep(
@@ -41,11 +50,14 @@ struct ClockCalls: CallHandler {
     remaining: Pointer<TimeSpec>
   ) -> Treatment {
     let isAbsolute: Bool = flags & Linux.absoluteTime != 0
-    let origin: Int64 = isAbsolute ? clock.reading(of: .init(identifier: identifier)) : 0
-    if hasExpired(stretched((span(at: time) ?? 0) - origin)) { return .answer(0) }
+    let origin: RawInstant = isAbsolute ? clock.reading(of: .init(identifier: identifier)) : 0
+    if hasExpired(Nanoseconds(stretched((span(at: time)?.count ?? 0) - origin))) {
+      return .answer(0)
+    }
     guard isInterrupted() else { return .hold(.nothing) }
     return answer(
-      -Int(EINTR), writing: TimeSpec(nanoseconds: remainingTime), to: isAbsolute ? .null : remaining
+      -Int(EINTR), writing: TimeSpec(nanoseconds: remainingTime.count),
+      to: isAbsolute ? .null : remaining
     )
   }
 }

@@ -37,9 +37,9 @@ struct ExtendedAttributeCalls: ServerCallHandler {
     return change(name, of: path) { file, name in
       guard let value: [UInt8] = thread.read(buffer.length, at: buffer.base) else { return EFAULT }
       var all: [DataFile.ExtendedAttribute] = file.extended
-      if let place = all.firstIndex(where: { $0.name == name }) {
+      if let index = all.firstIndex(where: { $0.name == name }) {
         guard flags & Self.create == 0 else { return EEXIST }
-        all[place].value = value
+        all[index].value = value
       } else {
         guard flags & Self.replace == 0 else { return ENODATA }
         all.append((name, value))
@@ -53,8 +53,8 @@ struct ExtendedAttributeCalls: ServerCallHandler {
 
   func remove(_ name: Pointer<UInt8>, of path: Location) -> Treatment {
     change(name, of: path) { file, name in
-      guard let place = file.extended.firstIndex(where: { $0.name == name }) else { return ENODATA }
-      file.extended.remove(at: place)
+      guard let index = file.extended.firstIndex(where: { $0.name == name }) else { return ENODATA }
+      file.extended.remove(at: index)
       return 0
     }
   }
@@ -81,7 +81,7 @@ struct ExtendedAttributeCalls: ServerCallHandler {
     } otherwise: {
       guard let target = target(at: path) else { return .execute }
       let real: [[UInt8]] =
-        path.resolved.flatMap(host.diskPlace).map {
+        path.resolved.flatMap(host.diskEntry).map {
           ExtendedAttributes(at: $0.disk.real($0.name)).names
         } ?? []
       let own: [[UInt8]] = target.file.extended.map(\.name).filter(isVisible)

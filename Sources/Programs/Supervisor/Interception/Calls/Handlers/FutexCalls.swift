@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -66,9 +67,9 @@ struct FutexCalls: CallHandler {
   }
 
   /// `origin` is the reading of the clock that the timeout refers to, or zero if it is relative.
-  private func wait(mask: UInt32, since origin: Int64) -> Treatment {
+  private func wait(mask: UInt32, since origin: RawInstant) -> Treatment {
     guard thread.wait != .nothing || thread.read(word) == value else { return .failure(EAGAIN) }
-    if hasExpired(span(at: timeout).map { $0 - origin }) { return .failure(ETIMEDOUT) }
+    if hasExpired(span(at: timeout).map { $0 - Nanoseconds(origin) }) { return .failure(ETIMEDOUT) }
     if isInterrupted() { return timeout.isNull ? .interrupt() : .failure(EINTR) }
     return stayQueued(mask: mask)
   }
@@ -108,7 +109,7 @@ struct FutexCalls: CallHandler {
     guard owner != 0 else { return answer(0, writing: state | own, to: word) }
     guard owner != own else { return .failure(EDEADLK) }
     guard operation != .tryLock else { return .failure(EAGAIN) }
-    if hasExpired(span(at: timeout).map { $0 - clock.reading(of: ownClock) }) {
+    if hasExpired(span(at: timeout).map { $0 - Nanoseconds(clock.reading(of: ownClock)) }) {
       return .failure(ETIMEDOUT)
     }
     if isInterrupted() { return .interrupt(restartsAlways: true) }

@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -13,7 +14,7 @@ struct LockCalls: ServerCallHandler {
     let stack: Int
     /// The scheduler's count of changes; until it grows, another try would fail too.
     let changes: Int
-    let deadline: Int64?
+    let deadline: ProgramInstant?
   }
 
   /// `sembuf`.
@@ -28,7 +29,7 @@ struct LockCalls: ServerCallHandler {
   /// `IPC_NOWAIT`, `GETPID` and `SEMOPM`.
   private static let (noWait, lastUser, mostOperations): (Int, Int32, Int) = (0o4000, 11, 500)
   /// Where a `flock` has its `l_pid`, in words of 32 bits.
-  private static let ownerPlace: Int = 6
+  private static let ownerWordIndex: Int = 6
 
   let call: CallContext
 
@@ -45,7 +46,7 @@ struct LockCalls: ServerCallHandler {
         .rewrite(arguments: [1: Int(immediate)], finish: $0)
       }
     case F_GETLK, Self.testOfFile:
-      let owner: Pointer<pid_t> = lock.advanced(by: Self.ownerPlace)
+      let owner: Pointer<pid_t> = lock.advanced(by: Self.ownerWordIndex)
       return Treatment.execute.onSuccess { _ in
         guard thread.read(lock.cast() as Pointer<Int16>) != Int16(F_UNLCK),
           let real = thread.read(owner)
@@ -59,16 +60,16 @@ struct LockCalls: ServerCallHandler {
   /// `semop` and `semtimedop`.
   func operate(_ list: Pointer<Operation>, count: Int32, timeout: Pointer<TimeSpec>) -> Treatment {
     // The timeout of zero borrows a place on the stack.
-    let place: Pointer<TimeSpec> = Pointer(thread.registers.stack - MemoryLayout<TimeSpec>.size)
+    let scratch: Pointer<TimeSpec> = Pointer(thread.registers.stack - MemoryLayout<TimeSpec>.size)
     guard (1...Self.mostOperations).contains(Int(count)),
       let operations = thread.read(Int(count), at: list),
       operations.contains(where: { $0.change <= 0 && Int($0.flags) & Self.noWait == 0 }),
-      let saved = thread.read(place)
+      let saved = thread.read(scratch)
     else { return release() }
     return waiting(while: EAGAIN, for: span(at: timeout)) { finish in
-      thread.write(TimeSpec(nanoseconds: 0), to: place)
-      return .rewrite(call: .awaitSemaphores, arguments: [3: place.address]) { result in
-        thread.write(saved, to: place)
+      thread.write(TimeSpec(nanoseconds: 0), to: scratch)
+      return .rewrite(call: .awaitSemaphores, arguments: [3: scratch.address]) { result in
+        thread.write(saved, to: scratch)
         return finish(result)
       }
     }
@@ -84,7 +85,7 @@ struct LockCalls: ServerCallHandler {
   func transfer(flags: CallContext.Slot, blocked: Int32) -> Treatment {
     guard Int(flags.value) & Self.noWait == 0 else { return release() }
     return waiting(while: blocked) {
-      .rewrite(arguments: [flags.place: Int(flags.value) | Self.noWait], finish: $0)
+      .rewrite(arguments: [flags.index: Int(flags.value) | Self.noWait], finish: $0)
     }
   }
 
@@ -100,7 +101,8 @@ struct LockCalls: ServerCallHandler {
 
   /// `attempt` makes the treatment of one try, given what maps its result.
   private func waiting(
-    while blocked: Int32, for timeout: Int64? = nil, interruption: Treatment = .failure(EINTR),
+    while blocked: Int32, for timeout: Nanoseconds? = nil,
+    interruption: Treatment = .failure(EINTR),
     attempt: (@escaping (Int) -> Int) -> Treatment
   ) -> Treatment {
     let last: Attempt? = thread.isRetrying ? thread.attempt : nil

@@ -43,7 +43,7 @@ struct MachineCalls: CallHandler {
     return .answer(0)
   }
 
-  func readPlace(processor: Pointer<UInt32>, node: Pointer<UInt32>) -> Treatment {
+  func readProcessor(processor: Pointer<UInt32>, node: Pointer<UInt32>) -> Treatment {
     thread.write(0, to: node)
     return answer(0, writing: UInt32(machine.processor(of: thread)), to: processor)
   }

@@ -37,7 +37,7 @@ struct NameCalls: ServerCallHandler {
     change(path, failingInProc: EACCES) {
       BytecodeCalls(call).clearIfOnlyHidden(path)
       let removal: Treatment =
-        path.diskPlace.map { .recording($0.disk.beginRemoval(of: $0.name)) }
+        path.diskEntry.map { .recording($0.disk.beginRemoval(of: $0.name)) }
         ?? LayerCalls(call).change(path)
       return AttributeCalls(call).naming(path, in: [path], after: removal)
     }
@@ -55,7 +55,7 @@ struct NameCalls: ServerCallHandler {
 
   /// Whether a new name fails for want of room; one that fails for another reason does not.
   func lacksRoom(for path: Location) -> Bool {
-    guard host.disks.contains(where: \.isFull), let (disk, _) = path.diskPlace else { return false }
+    guard host.disks.contains(where: \.isFull), let (disk, _) = path.diskEntry else { return false }
     return path.file == nil && path.folder != nil && !disk.hasRoomForName()
   }
 
@@ -73,7 +73,7 @@ struct NameCalls: ServerCallHandler {
   }
 
   private func add(_ path: Location) -> Treatment {
-    guard let (disk, name) = path.diskPlace else { return LayerCalls(call).change(path) }
+    guard let (disk, name) = path.diskEntry else { return LayerCalls(call).change(path) }
     guard !lacksRoom(for: path) else { return .failure(ENOSPC) }
     return Treatment.execute.onSuccess { _ in disk.noteMade(name) }
   }
@@ -91,7 +91,7 @@ struct NameCalls: ServerCallHandler {
   /// Nil unless both paths are on one disk; in a container's layer it is enough that one of them is data.
   private func journaledMove(_ source: Location, to target: Location, exchanges: Bool) -> Treatment?
   {
-    let (from, to) = (source.diskPlace, target.diskPlace)
+    let (from, to) = (source.diskEntry, target.diskEntry)
     guard let disk = from?.disk ?? to?.disk, to?.disk ?? disk === disk else { return nil }
     let isLayer: Bool = disk === host.layerDisk?.disk
     guard let old = isLayer ? source.layerPath : from?.name,

@@ -28,8 +28,8 @@ struct OpenCalls: CallHandler {
     return isPipe ? open(pipeAt: own, flags: flags) : .execute
   }
 
-  /// For a real server; `place` is that of the flags among the arguments, and `creat` has none.
-  func open(_ path: Location, flags: Int32, at place: Int?) -> Treatment {
+  /// For a real server; `flagsIndex` is that of the flags among the arguments, and `creat` has none.
+  func open(_ path: Location, flags: Int32, at flagsIndex: Int?) -> Treatment {
     guard path.text?.isEmpty == false else { return .execute }
     var isDirectory: Bool = flags & O_DIRECTORY != 0
     let treatment: Treatment = path.decide {
@@ -43,7 +43,7 @@ struct OpenCalls: CallHandler {
         return open(pipeAt: "/proc/\(thread.identifier)/root\(name)", flags: flags)
       }
       isDirectory = isDirectory || existing?.isDirectory == true
-      return open(existing, at: path, flags: flags, place: place)
+      return open(existing, at: path, flags: flags, flagsIndex: flagsIndex)
     }
     // These have state of their own, so the table must know them before any `dup` or `fork`.
     let isDirect: Bool = flags & Architecture.directFlag != 0
@@ -53,7 +53,9 @@ struct OpenCalls: CallHandler {
     }
   }
 
-  private func open(_ existing: stat?, at path: Location, flags: Int32, place: Int?) -> Treatment {
+  private func open(_ existing: stat?, at path: Location, flags: Int32, flagsIndex: Int?)
+    -> Treatment
+  {
     guard flags & Linux.temporaryFile == 0 else {
       // With `O_EXCL` it could never get a name, so libc and Python lose nothing by unlinking a named file.
       return flags & O_EXCL != 0
@@ -63,15 +65,18 @@ struct OpenCalls: CallHandler {
       return kernel.refuse(text, with: ENOENT)
     }
     let buffered: Int32 = flags & ~Architecture.directFlag
-    let arguments: [Int: Int] = place.map { buffered == flags ? [:] : [$0: Int(buffered)] } ?? [:]
+    let arguments: [Int: Int] =
+      flagsIndex.map { buffered == flags ? [:] : [$0: Int(buffered)] } ?? [:]
     let layer: LayerCalls = LayerCalls(call)
     // With `O_PATH`, Linux ignores the flags that would change anything.
     guard flags & (O_ACCMODE | O_CREAT | O_TRUNC) != 0, flags & Linux.pathOnly == 0 else {
-      if let place, flags & Linux.pathOnly == 0, let copy = call.host.trust?.substitute(for: path) {
-        return thread.opening(copy, asArgument: place - 1)
+      if let flagsIndex, flags & Linux.pathOnly == 0,
+        let copy = call.host.trust?.substitute(for: path)
+      {
+        return thread.opening(copy, asArgument: flagsIndex - 1)
       }
-      if let place, flags & (Linux.pathOnly | O_DIRECTORY) == 0,
-        let compiled = BytecodeCalls(call).open(path, at: call[place - 1], flags: flags)
+      if let flagsIndex, flags & (Linux.pathOnly | O_DIRECTORY) == 0,
+        let compiled = BytecodeCalls(call).open(path, at: call[flagsIndex - 1], flags: flags)
       {
         return compiled
       }
@@ -98,7 +103,7 @@ struct OpenCalls: CallHandler {
     let recorded: Treatment = opening.onSuccess { number in
       // The kernel's own name for the file is right even after `chroot`.
       let whole: String = call.location(of: Int32(number)).whole
-      if let (disk, name) = call.host.diskPlace(of: whole) { disk.noteMade(name) }
+      if let (disk, name) = call.host.diskEntry(of: whole) { disk.noteMade(name) }
     }
     return AttributeCalls(call).making(path, after: recorded)
   }

@@ -49,8 +49,8 @@ struct PassingCalls: CallHandler {
       for message in messages where message.hasCredentials {
         let sender = kernel.table.existingProcess(named: message.data.integer(pid_t.self))
         guard let own = sender?.credentials else { continue }
-        let place: Pointer<uid_t> = buffer.advanced(by: message.offset + 4).cast()
-        thread.write(all: [own.users.real, own.groups.real], to: place)
+        let pointer: Pointer<uid_t> = buffer.advanced(by: message.offset + 4).cast()
+        thread.write(all: [own.users.real, own.groups.real], to: pointer)
       }
       for number in messages.flatMap(\.descriptors) {
         adopt(number, isPeeking: transfer.flags & MSG_PEEK != 0)
@@ -72,8 +72,8 @@ struct PassingCalls: CallHandler {
     in messages: [ControlMessage], at buffer: Pointer<UInt8>, by replace: (pid_t) -> pid_t
   ) {
     for message in messages where message.hasCredentials {
-      let place: Pointer<pid_t> = buffer.advanced(by: message.offset).cast()
-      thread.write(replace(message.data.integer(pid_t.self)), to: place)
+      let pointer: Pointer<pid_t> = buffer.advanced(by: message.offset).cast()
+      thread.write(replace(message.data.integer(pid_t.self)), to: pointer)
     }
   }
 }

@@ -30,9 +30,9 @@ struct PollCalls: CallHandler {
     guard (0...1 << 20).contains(count), var requests = thread.read(Int(count), at: list) else {
       return .execute
     }
-    for (place, request) in requests.enumerated() {
+    for (index, request) in requests.enumerated() {
       let found: Int32 = request.fd < 0 ? 0 : events(Int32(request.events), of: request.fd)
-      requests[place].revents = Int16(truncatingIfNeeded: found)
+      requests[index].revents = Int16(truncatingIfNeeded: found)
     }
     let ready: Int = requests.count { $0.revents != 0 }
     if ready > 0 {
@@ -49,18 +49,18 @@ struct PollCalls: CallHandler {
     refreshSignalFiles()
     let bound = Int(given.bound)
     guard (0...1 << 20).contains(bound) else { return .failure(EINVAL) }
-    var sets: [(place: Pointer<UInt64>, words: [UInt64])] = []
-    for (place, wanted) in [
+    var sets: [(pointer: Pointer<UInt64>, words: [UInt64])] = []
+    for (pointer, wanted) in [
       (given.reading, POLLIN | POLLHUP | POLLERR), (given.writing, POLLOUT | POLLERR),
       (given.exceptional, POLLPRI),
-    ] where !place.isNull {
-      guard var words = thread.read((bound + 63) / 64, at: place) else { return .failure(EFAULT) }
+    ] where !pointer.isNull {
+      guard var words = thread.read((bound + 63) / 64, at: pointer) else { return .failure(EFAULT) }
       for number in 0..<bound where words[number / 64] >> (number % 64) & 1 != 0 {
         let found: Int32 = events(wanted, of: Int32(number))
         guard found != POLLNVAL else { return .failure(EBADF) }
         if found & wanted == 0 { words[number / 64] ^= 1 << (number % 64) }
       }
-      sets.append((place, words))
+      sets.append((pointer, words))
     }
     let ready: Int = sets.flatMap(\.words).reduce(0) { $0 + $1.nonzeroBitCount }
     if ready > 0 {
@@ -70,9 +70,9 @@ struct PollCalls: CallHandler {
     {
       return treatment
     }
-    for set in sets { thread.write(all: set.words, to: set.place) }
+    for set in sets { thread.write(all: set.words, to: set.pointer) }
     guard thread.call?.hasWaited == true else { return .answer(ready) }
-    return answer(ready, writing: Format(nanoseconds: remainingTime), to: timeout)
+    return answer(ready, writing: Format(nanoseconds: remainingTime.count), to: timeout)
   }
 
   func awaitEvents(
@@ -126,9 +126,9 @@ struct PollCalls: CallHandler {
     return .answer(0)
   }
 
-  private func span(of timeout: Timeout) -> Int64? {
+  private func span(of timeout: Timeout) -> Nanoseconds? {
     switch timeout {
-    case .milliseconds(let count): count < 0 ? nil : Int64(count) * 1_000_000
+    case .milliseconds(let count): count < 0 ? nil : Nanoseconds.milliseconds(Int64(count))
     case .span(let pointer): span(at: pointer)
     }
   }

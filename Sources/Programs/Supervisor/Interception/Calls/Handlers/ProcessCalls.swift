@@ -18,7 +18,7 @@ struct ProcessCalls: CallHandler {
   /// A call that takes an ID, and is otherwise real.
   func translate(_ identifier: CallContext.Slot) -> Treatment {
     let real: pid_t = kernel.table.realIdentifier(of: identifier.value)
-    return real == identifier.value ? .execute : .rewrite(arguments: [identifier.place: Int(real)])
+    return real == identifier.value ? .execute : .rewrite(arguments: [identifier.index: Int(real)])
   }
 
   func yield() -> Treatment {
@@ -46,7 +46,7 @@ struct ProcessCalls: CallHandler {
     guard kernel.table.realIdentifier(of: identifier.value) == target.identifier else {
       return .failure(EINVAL)
     }
-    return .rewrite(arguments: [identifier.place: Int(target.childIdentifier)])
+    return .rewrite(arguments: [identifier.index: Int(target.childIdentifier)])
   }
 
   /// The real ID behind a pidfd, which is negative once the process is reaped; nil for any other descriptor.
@@ -63,10 +63,10 @@ struct ProcessCalls: CallHandler {
       guard let member = self.child(inGroup: -Int(wanted), options: options) else {
         return .failure(ECHILD)
       }
-      return wait(for: member, with: [child.place: Int(member)], options: options, usage: usage)
+      return wait(for: member, with: [child.index: Int(member)], options: options, usage: usage)
     }
     return wait(
-      for: wanted > 0 ? wanted : nil, with: [child.place: Int(wanted)], options: options,
+      for: wanted > 0 ? wanted : nil, with: [child.index: Int(wanted)], options: options,
       usage: usage)
   }
 
@@ -80,12 +80,12 @@ struct ProcessCalls: CallHandler {
     case Self.anyChild: break
     case Linux.oneChild:
       wanted = kernel.table.childIdentifier(of: child.value)
-      arguments[child.place] = wanted.map { Int($0) }
+      arguments[child.index] = wanted.map { Int($0) }
     case Self.childOfGroup where child.value >= 0:
       guard let member = self.child(inGroup: Int(child.value), options: options) else {
         return .failure(ECHILD)
       }
-      (wanted, arguments) = (member, [kind.place: Int(Linux.oneChild), child.place: Int(member)])
+      (wanted, arguments) = (member, [kind.index: Int(Linux.oneChild), child.index: Int(member)])
     case Self.childOfFile:
       wanted = identifier(behind: child.value) ?? -1
       if (try? process.copy(of: child.value))?.isBlocking == false { options |= WNOHANG }

@@ -264,8 +264,8 @@ extension ServerCallHandler {
   }
 
   /// The same with a timeout in nanoseconds, or none.
-  func wait(atMost timeout: Int64?) -> Treatment? {
-    guard !hasExpired(timeout) else { return nil }
+  func wait(atMost timeout: RawDuration?) -> Treatment? {
+    guard !hasExpired(timeout.map { Nanoseconds($0) }) else { return nil }
     guard isInterrupted() else { return .hold(.change) }
     return timeout == nil ? .interrupt() : .failure(EINTR)
   }

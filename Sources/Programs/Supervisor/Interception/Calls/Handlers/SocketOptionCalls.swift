@@ -153,9 +153,9 @@ struct SocketOptionCalls: ServerCallHandler {
 
   private func disguisePeer(at credentials: Pointer<PeerCredentials>) -> Treatment {
     .rewrite { result in
-      let place: Pointer<pid_t> = credentials.field(\.process)
-      if result == 0, let real = thread.read(place) {
-        thread.write(kernel.table.visibleIdentifier(ofProcess: real), to: place)
+      let pointer: Pointer<pid_t> = credentials.field(\.process)
+      if result == 0, let real = thread.read(pointer) {
+        thread.write(kernel.table.visibleIdentifier(ofProcess: real), to: pointer)
       }
       return result
     }

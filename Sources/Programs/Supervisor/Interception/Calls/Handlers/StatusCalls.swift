@@ -55,7 +55,7 @@ struct StatusCalls: ServerCallHandler {
     let aside: nlink_t = nlink_t(journaled?.file.linksAside ?? 0)
     let links: nlink_t = real.st_nlink - min(aside, real.st_nlink)
     status.st_nlink = real.isDirectory ? 1 : file == nil ? min(links, 1) : links
-    if let file, let old = mount?.volume.server?.copies.version(of: file, on: host.place) {
+    if let file, let old = mount?.volume.server?.copies.version(of: file, on: host.nodeIndex) {
       (status.st_size, status.st_mtim) = (
         old.size, FileAttributes.parts(of: clock.epoch + old.modified)
       )

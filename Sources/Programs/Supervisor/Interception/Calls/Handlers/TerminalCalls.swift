@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
@@ -117,10 +118,10 @@ struct TerminalCalls: ServerCallHandler {
     guard tenths > 0, least == 0 || line.inputCount > 0 else { return false }
     // The timer starts with the call, and again with each new byte.
     if thread.call?.deadline == nil || thread.call?.progress != line.inputCount {
-      thread.call?.deadline = clock.deadline(after: tenths * 100_000_000)
+      thread.call?.deadline = clock.deadline(after: .milliseconds(100 * tenths))
       thread.call?.progress = line.inputCount
     }
-    return remainingTime == 0
+    return remainingTime == .zero
   }
 
   func write(_ transfer: Transfer, to file: TerminalFile) -> Treatment {

@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -17,13 +18,13 @@ struct TimerCalls: CallHandler {
   let call: CallContext
 
   /// What is left until the alarm, which is not zero while it is set.
-  private var untilAlarm: Int64 {
-    process.timers.alarm.map { max(TimeValue.unit, $0.deadline - clock.now) } ?? 0
+  private var untilAlarm: RawDuration {
+    process.timers.alarm.map { max(TimeValue.unit, ($0.deadline - clock.now).count) } ?? 0
   }
 
   func setAlarm(seconds: Int32) -> Treatment {
     let (left, second) = (untilAlarm, TimeSpec.second)
-    process.timers.setAlarm(after: Int64(max(0, seconds)) * second, interval: 0, by: clock)
+    process.timers.setAlarm(after: .seconds(Int64(max(0, seconds))), interval: .zero, by: clock)
     return .answer(left == 0 ? 0 : Int(max(1, (left + second / 2) / second)))
   }
 
@@ -33,7 +34,7 @@ struct TimerCalls: CallHandler {
     guard Self.intervalSignals.indices.contains(Int(kind)) else { return .failure(EINVAL) }
     let current: TimerSetting<TimeValue> =
       kind == Linux.realTimer
-      ? TimerSetting(interval: process.timers.alarm?.interval ?? 0, value: untilAlarm)
+      ? TimerSetting(interval: process.timers.alarm?.interval.count ?? 0, value: untilAlarm)
       : process.timers.processorTimer(sending: Self.intervalSignals[Int(kind)])
     return answer(0, writing: current, to: setting)
   }
@@ -49,7 +50,9 @@ struct TimerCalls: CallHandler {
       [new.interval, new.value].allSatisfy({ $0.seconds >= 0 && 0..<1_000_000 ~= $0.fraction })
     else { return .failure(EINVAL) }
     let treatment: Treatment = describeInterval(kind, into: old)
-    let (span, interval) = (new.value.nanoseconds, new.interval.nanoseconds)
+    let (span, interval) = (
+      Nanoseconds(new.value.nanoseconds), Nanoseconds(new.interval.nanoseconds)
+    )
     if kind == Linux.realTimer {
       process.timers.setAlarm(after: span, interval: interval, by: clock)
     } else {
@@ -137,11 +140,13 @@ struct TimerCalls: CallHandler {
     guard let interval = span(at: change.new.field(\.interval)),
       let value = span(at: change.new.field(\.value)), thread.call?.isMalformed == false
     else { return .failure(EINVAL) }
-    let origin: Int64 = change.flags & Linux.absoluteTime != 0 ? clock.reading(of: timer.clock) : 0
-    let isArmed: Bool = value != 0 && timer.clock != .processor && value - origin < 1 << 60
+    let origin: RawInstant =
+      change.flags & Linux.absoluteTime != 0 ? clock.reading(of: timer.clock) : 0
+    let delay: Nanoseconds = value - Nanoseconds(origin)
+    let isArmed: Bool = value != .zero && timer.clock != .processor && delay < .endless
     // A deadline in the past stays there: the periods since then count.
-    timer.deadline = isArmed ? clock.now + value - origin : nil
-    timer.interval = min(interval, 1 << 60)
+    timer.deadline = isArmed ? clock.now + delay : nil
+    timer.interval = min(interval, .endless)
     return answer(0, writing: before, to: change.old)
   }
 }

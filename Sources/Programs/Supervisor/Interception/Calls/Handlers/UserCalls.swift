@@ -51,9 +51,9 @@ struct UserCalls: ServerCallHandler {
   }
 
   /// `getresuid` and `getresgid`.
-  func read(_ kind: Kind, into places: [Pointer<UInt32>]) -> Treatment {
+  func read(_ kind: Kind, into pointers: [Pointer<UInt32>]) -> Treatment {
     let own: Credentials.Identifiers = credentials[keyPath: kind.field]
-    let isWritten: Bool = zip([own.real, own.effective, own.saved], places).allSatisfy {
+    let isWritten: Bool = zip([own.real, own.effective, own.saved], pointers).allSatisfy {
       thread.write($0, to: $1)
     }
     return isWritten ? .answer(0) : .failure(EFAULT)
@@ -108,16 +108,16 @@ struct UserCalls: ServerCallHandler {
 
   /// `capget`.
   func readCapabilities(
-    _ place: Pointer<CapabilityHeader>, into sets: Pointer<CapabilityWords>
+    _ pointer: Pointer<CapabilityHeader>, into sets: Pointer<CapabilityWords>
   ) -> Treatment {
-    guard let header = thread.read(place), !sets.isNull, header.process >= 0 else {
+    guard let header = thread.read(pointer), !sets.isNull, header.process >= 0 else {
       return .execute
     }
     let target: TracedProcess? =
       header.process == 0 ? process : kernel.table.existingProcess(named: header.process)
     guard let target else { return .failure(ESRCH) }
     let shown: Credentials = target.credentials ?? host.credentials
-    return execute(header, at: place, naming: target.identifier).onSuccess { _ in
+    return execute(header, at: pointer, naming: target.identifier).onSuccess { _ in
       guard var words = thread.read(header.count, at: sets) else { return }
       for half in words.indices {
         words[half].effective &= UInt32(truncatingIfNeeded: shown.effective >> (32 * half))
@@ -129,9 +129,9 @@ struct UserCalls: ServerCallHandler {
 
   /// `capset`.
   func setCapabilities(
-    _ place: Pointer<CapabilityHeader>, to sets: Pointer<CapabilityWords>
+    _ pointer: Pointer<CapabilityHeader>, to sets: Pointer<CapabilityWords>
   ) -> Treatment {
-    guard let header = thread.read(place), let words = thread.read(header.count, at: sets) else {
+    guard let header = thread.read(pointer), let words = thread.read(header.count, at: sets) else {
       return .execute
     }
     let effective: UInt64 = words.reversed().reduce(0) { $0 << 32 | UInt64($1.effective) }
@@ -139,7 +139,7 @@ struct UserCalls: ServerCallHandler {
     guard header.process == 0 || kernel.table.thread(named: header.process) === thread,
       permitted & ~credentials.permitted == 0
     else { return .failure(EPERM) }
-    return execute(header, at: place, naming: 0).onSuccess { _ in
+    return execute(header, at: pointer, naming: 0).onSuccess { _ in
       credentials.effective = effective
       credentials.permitted = permitted
     }
@@ -147,12 +147,12 @@ struct UserCalls: ServerCallHandler {
 
   /// Puts a real ID into the header for the length of the call.
   private func execute(
-    _ header: CapabilityHeader, at place: Pointer<CapabilityHeader>, naming real: pid_t
+    _ header: CapabilityHeader, at pointer: Pointer<CapabilityHeader>, naming real: pid_t
   ) -> Treatment {
     guard header.process != 0 else { return .execute }
-    thread.write(real, to: place.field(\.process))
+    thread.write(real, to: pointer.field(\.process))
     return .rewrite { result in
-      thread.write(header.process, to: place.field(\.process))
+      thread.write(header.process, to: pointer.field(\.process))
       return result
     }
   }
@@ -160,9 +160,9 @@ struct UserCalls: ServerCallHandler {
   /// Makes `getsockopt` tell the virtual process and user at the other end of a Unix socket.
   func disguisingPeer(after treatment: Treatment) -> Treatment {
     guard call[1] == SOL_SOCKET, call[2] == Self.peer else { return treatment }
-    let (place, size): (Pointer<UInt32>, Pointer<Int32>) = (call[3], call[4])
+    let (pointer, size): (Pointer<UInt32>, Pointer<Int32>) = (call[3], call[4])
     return treatment.onSuccess { _ in
-      guard thread.read(size) == 12, let named = thread.read(place).map(pid_t.init(bitPattern:)),
+      guard thread.read(size) == 12, let named = thread.read(pointer).map(pid_t.init(bitPattern:)),
         let other = kernel.table.processes.last(where: {
           $0.identifier == named || $0.virtualIdentifier == named
         })
@@ -170,7 +170,7 @@ struct UserCalls: ServerCallHandler {
       let shown: Credentials = other.credentials ?? host.credentials
       thread.write(
         all: [UInt32(other.virtualIdentifier), shown.users.effective, shown.groups.effective],
-        to: place)
+        to: pointer)
     }
   }
 }

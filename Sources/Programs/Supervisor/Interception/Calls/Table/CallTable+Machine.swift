@@ -86,7 +86,7 @@ extension CallTable {
         }, note: processorNote),
       SystemCall(
         "getcpu", [.address, .address], probe: "processors",
-        all: .partial { MachineCalls($0).readPlace(processor: $0[0], node: $0[1]) },
+        all: .partial { MachineCalls($0).readProcessor(processor: $0[0], node: $0[1]) },
         note: processorNote),
       SystemCall(
         "getrusage", [.int, .address], probe: "usage_and_memory",

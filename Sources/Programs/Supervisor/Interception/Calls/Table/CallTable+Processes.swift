@@ -142,8 +142,8 @@ extension CallTable {
     "It takes a virtual ID, and is otherwise native. Priorities play no part in the schedule."
 
   /// For a call that is real, but for the process or thread ID in one argument.
-  private static func translating(_ place: Int) -> SystemCall.Handling {
-    .partial(.immediate) { ProcessCalls($0).translate($0.slot(place)) }
+  private static func translating(_ index: Int) -> SystemCall.Handling {
+    .partial(.immediate) { ProcessCalls($0).translate($0.slot(index)) }
   }
 }
 #endif

@@ -29,8 +29,8 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
     guard !buffer.isNull, let copy = try? call.process.copy(of: path.descriptor) else {
       return .execute
     }
-    var place: Int = max(0, lseek(copy.number, 0, SEEK_CUR))
-    if place == 0 || listing == nil {
+    var index: Int = max(0, lseek(copy.number, 0, SEEK_CUR))
+    if index == 0 || listing == nil {
       switch path.walk?.end {
       case .found(let folder): listing = folder.entries
       case .missing, .belowFile: listing = nil
@@ -39,14 +39,14 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
     }
     guard let listing else { return .failure(ENOENT) }
     var bytes: [UInt8] = []
-    while place < listing.count, case let record = Self.record(of: listing[place], next: place + 1),
+    while index < listing.count, case let record = Self.record(of: listing[index], next: index + 1),
       bytes.count + record.count <= room
     {
       bytes += record
-      place += 1
+      index += 1
     }
-    lseek(copy.number, place, SEEK_SET)
-    guard !bytes.isEmpty || place >= listing.count else { return .failure(EINVAL) }
+    lseek(copy.number, index, SEEK_SET)
+    guard !bytes.isEmpty || index >= listing.count else { return .failure(EINVAL) }
     return call.answer(bytes.count, writingAll: bytes, to: buffer)
   }
 

@@ -24,7 +24,7 @@ final class DiskFile: OpenFile, @unchecked Sendable {
   func noteOpening(isDirect: Bool, in call: CallContext) {
     self.isDirect = isDirect
     if data.user == nil {
-      call.host.mount(of: disk)?.volume.noteAccess(to: data, by: call.host.place)
+      call.host.mount(of: disk)?.volume.noteAccess(to: data, by: call.host.nodeIndex)
     }
   }
 
@@ -32,12 +32,12 @@ final class DiskFile: OpenFile, @unchecked Sendable {
   func read(_ access: FileAccess, in call: CallContext) -> Treatment {
     guard hasOwnState, copy.flags & O_ACCMODE != O_WRONLY,
       let version = call.host.mount(of: disk)?.volume.server?.copies.version(
-        of: data, on: call.host.place),
+        of: data, on: call.host.nodeIndex),
       let buffers = access.transfer.buffers(in: call.thread)
     else { return .execute }
     let start: Int = min(access.offset ?? lseek(copy.number, 0, SEEK_CUR), DiskCalls.largestFile)
     let bytes: [UInt8] = version.bytes(at: start, atMost: Transfer.room(in: buffers), of: copy)
-    call.host.capture?.note(.staleFile, of: data.name, on: call.host.place)
+    call.host.capture?.note(.staleFile, of: data.name, on: call.host.nodeIndex)
     guard call.thread.scatter(bytes, over: buffers) else { return .failure(EFAULT) }
     if access.offset == nil { lseek(copy.number, start + bytes.count, SEEK_SET) }
     return .answer(bytes.count)

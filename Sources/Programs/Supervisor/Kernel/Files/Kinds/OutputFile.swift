@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -54,7 +55,7 @@ final class OutputFile: OpenFile {
         bytes, loggedBy: call.thread, hasConsole: call.kernel.instruments.console != nil)
     }
     do throws(ProgramFailure) {
-      try call.kernel.streams.add(bytes[...], to: stream, at: call.clock.now)
+      try call.kernel.streams.add(bytes[...], to: stream, at: call.clock.now.raw)
       return true
     } catch {
       call.kernel.failure = error

@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -38,7 +39,9 @@ final class StreamFile: OpenFile {
     }
     if rejects(isWrite: false) { return .execute }
     guard transfer.mayWait(on: copy) else { return call.wouldBlock() }
-    if isSocket, call.hasExpired(copy.timeout(SO_RCVTIMEO)) { return .failure(EAGAIN) }
+    if isSocket, call.hasExpired(copy.timeout(SO_RCVTIMEO).map { Nanoseconds($0) }) {
+      return .failure(EAGAIN)
+    }
     return call.isInterrupted() ? .execute : .hold(.change)
   }
 
@@ -60,7 +63,7 @@ final class StreamFile: OpenFile {
     // With nothing unread, it is ready only at its end.
     let isOver: Bool =
       done == buffer.length || copy.ready(for: POLLIN) != 0
-      || call.hasExpired(copy.timeout(SO_RCVTIMEO)) || call.isInterrupted()
+      || call.hasExpired(copy.timeout(SO_RCVTIMEO).map { Nanoseconds($0) }) || call.isInterrupted()
     return isOver ? .answer(done) : .hold(.change)
   }
 
@@ -102,7 +105,7 @@ final class StreamFile: OpenFile {
 
   private func awaitRoom(in call: CallContext) -> Treatment {
     let done: Int = call.thread.call?.progress ?? 0
-    if call.hasExpired(copy.timeout(SO_SNDTIMEO)) {
+    if call.hasExpired(copy.timeout(SO_SNDTIMEO).map { Nanoseconds($0) }) {
       return done > 0 ? .answer(done) : .failure(EAGAIN)
     }
     guard call.isInterrupted() else { return .hold(.change) }

@@ -9,7 +9,7 @@ struct FrozenDescriptors {
   /// A path for each regular file that is rewound.
   private let paths: [Inode: String]
   private var files: [FrozenFile] = []
-  private var places: [Inode: [Int]] = [:]
+  private var indicesByInode: [Inode: [Int]] = [:]
   private var tables: [FrozenTable] = []
   private var own: [(number: Int32, file: Int)] = []
 
@@ -37,7 +37,7 @@ struct FrozenDescriptors {
       let copy: Descriptor = try SnapshotObstacle.need(
         try? owner.process.copy(of: number), "pidfd_getfd")
       let details: DescriptorDetails = DescriptorDetails(of: number, in: owner.process)
-      let known: Int? = place(of: copy)
+      let known: Int? = fileIndex(of: copy)
       if known == nil {
         let isPlaceholder: Bool = owner.process.files[number] is SocketFile
         let kind: FrozenFile.Kind =
@@ -51,9 +51,9 @@ struct FrozenDescriptors {
 
   /// Takes in those of our descriptors that are about the node: copies, ends of pipes and files of its disk.
   mutating func add(own numbers: [(number: Int32, inode: Inode)]) {
-    for (number, inode) in numbers where places[inode] != nil || paths[inode] != nil {
+    for (number, inode) in numbers where indicesByInode[inode] != nil || paths[inode] != nil {
       let copy: Descriptor = Descriptor(owning: fcntl(number, F_DUPFD_CLOEXEC, 0))
-      if let known = place(of: copy) {
+      if let known = fileIndex(of: copy) {
         if case .shared = files[known].kind { continue }
         own.append((number, known))
       } else if let kind = rewound(inode) ?? pipe(copy) {
@@ -64,12 +64,12 @@ struct FrozenDescriptors {
   }
 
   private mutating func add(_ file: FrozenFile) {
-    places[file.inode, default: []].append(files.count)
+    indicesByInode[file.inode, default: []].append(files.count)
     files.append(file)
   }
 
-  private func place(of copy: Descriptor) -> Int? {
-    places[copy.status.inode]?.first { files[$0].copy?.isSameOpenFile(as: copy) == true }
+  private func fileIndex(of copy: Descriptor) -> Int? {
+    indicesByInode[copy.status.inode]?.first { files[$0].copy?.isSameOpenFile(as: copy) == true }
   }
 
   private func rewound(_ inode: Inode) -> FrozenFile.Kind? {
@@ -117,7 +117,7 @@ struct FrozenDescriptors {
     for file in files.filter(\.isEpoll) + files.filter({ !$0.isEpoll }) {
       try file.drain(among: files)
     }
-    for place in tables.indices { try tables[place].freeze() }
+    for index in tables.indices { try tables[index].freeze() }
     for file in files { file.close() }
     let filler: Descriptor = try SnapshotObstacle.need(
       Descriptor.open("/", flags: Linux.pathOnly), "open")

@@ -28,10 +28,10 @@ struct FrozenEpoll {
 
   mutating func freeze(_ instance: Descriptor) throws(SnapshotObstacle) {
     for event in takeEvents(of: instance) {
-      let places: [Int] = quiet.indices.filter { quiet[$0].event.data == event.data }
+      let indices: [Int] = quiet.indices.filter { quiet[$0].event.data == event.data }
       try SnapshotObstacle.unless(
-        places.count == 1, "epoll has the same data for several descriptors")
-      ready.append(quiet.remove(at: places[0]))
+        indices.count == 1, "epoll has the same data for several descriptors")
+      ready.append(quiet.remove(at: indices[0]))
     }
   }
 

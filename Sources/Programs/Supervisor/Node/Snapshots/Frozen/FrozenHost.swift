@@ -24,10 +24,11 @@ final class FrozenHost {
     for root in [host.disk.root, host.annex] + mounts.map({ "/proc/self/fd/\($0.number)" }) {
       folders.append(try FrozenFolder(root, within: &budget))
     }
-    if let place = host.files.layer?.space.outside {
+    if let layerFolder = host.files.layer?.space.outside {
       // Otherwise each branch would mount it again in the same namespace.
       try SnapshotObstacle.need(try? host.files.mountLayer(of: host), "mount")
-      folders.append(try FrozenFolder(place + "/root", upper: place + "/files", within: &budget))
+      folders.append(
+        try FrozenFolder(layerFolder + "/root", upper: layerFolder + "/files", within: &budget))
     }
     descriptors = FrozenDescriptors(in: kernel?.view, among: folders)
     for process in processes { try descriptors.add(process, within: &budget) }
@@ -83,6 +84,7 @@ final class FrozenHost {
 
   /// Makes the host run again in a branch, with forks of its processes.
   func restore(with forks: [pid_t]) throws(SnapshotObstacle) {
+    assert(forks.count == processes.count, "each frozen process has one fork")
     for path in kernel == nil ? [] : host.layout.diskFolders {
       try SnapshotObstacle.unless(kernel?.view.open(path)?.path == path, "a run has wiped a disk")
     }

@@ -48,7 +48,7 @@ final class FrozenProcess {
     inject.scratch = try inject(
       .map, 0, Injector.scratchSize, Int(PROT_READ | PROT_WRITE), Int(MAP_PRIVATE | MAP_ANONYMOUS),
       -1)
-    for place in threads.indices { try threads[place].question(by: inject) }
+    for index in threads.indices { try threads[index].question(by: inject) }
     try inject(.control, Self.getDeathSignal, inject.scratch)
     try inject(.control, Self.getSubreaper, inject.scratch + 4)
     let settings: [Int32] = try inject.results(2)
@@ -60,11 +60,11 @@ final class FrozenProcess {
 
   /// The number of System V segments and the modes of its own; a removal cannot be undone.
   private func surveySharedObjects() throws(SnapshotObstacle) -> [Int32] {
-    func field(_ place: Int, of call: RealCall, _ arguments: Int...) throws(SnapshotObstacle)
+    func field(_ index: Int, of call: RealCall, _ arguments: Int...) throws(SnapshotObstacle)
       -> Int32
     {
       try inject.attempt(call, with: arguments + [inject.scratch]) < 0
-        ? 0 : inject.results(place + 1)[place]
+        ? 0 : inject.results(index + 1)[index]
     }
     let (status, queueTotals, segmentTotals, semaphoreTotals) = (2, 12, 14, 19)
     var found: [Int32] = []

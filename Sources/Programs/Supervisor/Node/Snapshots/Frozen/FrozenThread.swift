@@ -39,10 +39,10 @@ struct FrozenThread {
       }
     }
     for isShared in isFirst ? [false, true] : [false] {
-      var place: Int = 0
-      while let signal = pendingSignal(at: place, isShared: isShared) {
+      var index: Int = 0
+      while let signal = pendingSignal(at: index, isShared: isShared) {
         pending.append((signal, isShared))
-        place += 1
+        index += 1
       }
     }
     thread.signalMask = .max
@@ -113,9 +113,9 @@ struct FrozenThread {
     thread.transferRegisters(.setRegisters)
   }
 
-  private func pendingSignal(at place: Int, isShared: Bool) -> SignalInfo? {
+  private func pendingSignal(at index: Int, isShared: Bool) -> SignalInfo? {
     var info: SignalInfo = SignalInfo()
-    let count: Int = [place, 1 << 32 | (isShared ? 1 : 0)].withUnsafeBytes { request in
+    let count: Int = [index, 1 << 32 | (isShared ? 1 : 0)].withUnsafeBytes { request in
       withUnsafeMutablePointer(to: &info) {
         thread.trace(
           .peekSignalInfo, address: Int(bitPattern: request.baseAddress), data: Int(bitPattern: $0))

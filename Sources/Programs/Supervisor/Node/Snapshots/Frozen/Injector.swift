@@ -46,9 +46,10 @@ struct Injector {
 
   /// Sets the thread before a call; the one at which it may have stopped is skipped.
   func prepare(_ call: RealCall, with arguments: [Int]) {
+    assert(arguments.count <= 6, "a system call has at most six arguments")
     thread.registers = base
     thread.registers.call = call.number
-    for place in 0..<6 { thread.registers[place] = place < arguments.count ? arguments[place] : 0 }
+    for index in 0..<6 { thread.registers[index] = index < arguments.count ? arguments[index] : 0 }
     thread.registers.repeatCall()
     thread.registers.call = -1
     thread.transferRegisters(.setRegisters)
@@ -72,6 +73,7 @@ struct Injector {
 
   /// Puts values into the scratch memory; returns their address.
   func lend<Value: BitwiseCopyable>(_ values: [Value], at offset: Int = 0) -> Int {
+    assert(scratch != 0, "freezing a process maps its scratch memory first")
     thread.write(all: values, to: Pointer(scratch + offset))
     return scratch + offset
   }

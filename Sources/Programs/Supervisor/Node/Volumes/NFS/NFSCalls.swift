@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryCapture
 import OrreryDisk
 import OrreryLinux
@@ -29,21 +30,23 @@ struct NFSCalls: ServerCallHandler {
     let isReader: Bool = Self.readers.contains(call.name)
     let isBuffered: Bool =
       isReader || call.name.contains("write") && open.copy.flags & O_DSYNC == 0
-    if !isBuffered || open.isDirect || !client.server.copies.isCached(open.data, on: host.place) {
+    if !isBuffered || open.isDirect || !client.server.copies.isCached(open.data, on: host.nodeIndex)
+    {
       if let wait = awaitServer(of: client) { return wait }
-      guard open.data.hasName || open.data.user == host.place else { return .failure(ESTALE) }
+      guard open.data.hasName || open.data.user == host.nodeIndex else { return .failure(ESTALE) }
       revalidate(open.data, through: client)
     }
     guard !isReader else { return handler() }
-    thread.call?.staleEnd = client.server.copies.serverVersion(of: open.data, for: host.place)?.size
+    thread.call?.staleEnd =
+      client.server.copies.serverVersion(of: open.data, for: host.nodeIndex)?.size
     take(targets, withFolders: false)
     return handler()
   }
 
   /// Holds the call until the server has answered; like a hard mount, it ignores signals.
   func awaitServer(of client: NFSClient) -> Treatment? {
-    guard client.server.node != host.place else {
-      client.server.locks.renew(ofNode: host.place, at: clock.now)
+    guard client.server.node != host.nodeIndex else {
+      client.server.locks.renew(ofNode: host.nodeIndex, at: clock.now.raw)
       return nil
     }
     let request: NFSRequest = thread.call?.request ?? client.ask(call.name, at: 0)
@@ -52,7 +55,8 @@ struct NFSCalls: ServerCallHandler {
   }
 
   func revalidate(_ file: DataFile, through client: NFSClient) {
-    client.server.copies.revalidate(file, on: host.place, until: client.expiry(after: clock.now))
+    client.server.copies.revalidate(
+      file, on: host.nodeIndex, until: client.expiry(after: clock.now.raw))
   }
 
   /// Makes the node the one that changes some files, after which its cache has their newest contents.
@@ -60,10 +64,10 @@ struct NFSCalls: ServerCallHandler {
     for target in targets {
       guard let client = target.mount.client else { continue }
       client.forget(target.name, withFolder: withFolders)
-      target.mount.volume.noteAccess(to: target.file, by: host.place)
+      target.mount.volume.noteAccess(to: target.file, by: host.nodeIndex)
       guard let file = target.file else { continue }
       if withFolders { target.mount.volume.disk.flush(file) }
-      if client.server.copies.version(of: file, on: host.place) != nil {
+      if client.server.copies.version(of: file, on: host.nodeIndex) != nil {
         revalidate(file, through: client)
       }
     }
@@ -78,21 +82,21 @@ struct NFSCalls: ServerCallHandler {
     let isPlain: Bool = targets.count == 1 && (isLookup || flags.map { $0 & O_CREAT == 0 } == true)
     let buffer: Pointer<stat>? = argument(.status).map { call[$0] }
     if isPlain, thread.call?.request == nil,
-      let known = client.lookup(of: target.name, at: clock.now)
+      let known = client.lookup(of: target.name, at: clock.now.raw)
     {
       if let file = target.file, known.status?.st_size != file.size {
         host.capture?.note(
-          known.status == nil ? .staleName : .staleFile, of: target.name, on: host.place)
+          known.status == nil ? .staleName : .staleFile, of: target.name, on: host.nodeIndex)
       }
       guard let status = known.status else { return .failure(ENOENT) }
       if isLookup { return buffer.map { answer(0, writing: status, to: $0) } ?? .answer(0) }
     }
     if let wait = awaitServer(of: client) { return wait }
-    if isPlain, target.file == nil { client.remember(target.name, as: nil, at: clock.now) }
+    if isPlain, target.file == nil { client.remember(target.name, as: nil, at: clock.now.raw) }
     if isLookup {
       return handler().onSuccess { _ in
         guard isPlain, let status = buffer.flatMap({ thread.read($0) }) else { return }
-        client.remember(target.name, as: status, at: clock.now)
+        client.remember(target.name, as: status, at: clock.now.raw)
       }
     }
     if let flags, let file = target.file, flags & O_TRUNC == 0 {
@@ -114,7 +118,8 @@ struct NFSCalls: ServerCallHandler {
   {
     guard let client = mount.client else { return handler() }
     var error: Int32 = 0
-    if open.data.isDirty, open.data.user == host.place, open.copy.flags & O_ACCMODE != O_RDONLY {
+    if open.data.isDirty, open.data.user == host.nodeIndex, open.copy.flags & O_ACCMODE != O_RDONLY
+    {
       if let wait = awaitServer(of: client) { return wait }
       error = open.disk.beginSync(of: .contents([(open.data, UndoLog.everything)], withInode: true))
         .finish()

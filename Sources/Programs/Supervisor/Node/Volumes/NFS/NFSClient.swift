@@ -8,11 +8,12 @@ import OrreryTCP
 final class NFSRequest {
   fileprivate let number: Int
   fileprivate let operation: String
-  fileprivate var due: Int64
-  fileprivate var timeout: Int64 = 200_000_000
+  fileprivate var due: RawInstant
+  /// The time until the request is sent again; it starts at TCP's least retransmission timeout, and doubles.
+  fileprivate var timeout: RawDuration = 200_000_000
   fileprivate(set) var isAnswered: Bool = false
 
-  fileprivate init(number: Int, operation: String, due: Int64) {
+  fileprivate init(number: Int, operation: String, due: RawInstant) {
     (self.number, self.operation, self.due) = (number, operation, due)
   }
 }
@@ -20,19 +21,26 @@ final class NFSRequest {
 /// One node's side of an NFS mount: its requests, the renewal of its lease, and its cache of names.
 final class NFSClient {
   /// What a look-up has found; nil for a missing name.
-  typealias Lookup = (name: String, status: stat?, expiry: Int64)
+  typealias Lookup = (name: String, status: stat?, expiry: RawInstant)
 
   private struct Pending { weak var request: NFSRequest? }
 
   private static let port: UInt16 = 700
-  private static let longestTimeout: Int64 = 3_200_000_000
+  /// The longest time between two tries, which bounds how late a client notices that its server is back.
+  private static let longestTimeout: RawDuration = 3_200_000_000
+  /// How many look-ups a client caches; the list is searched from end to end.
   private static let mostLookups: Int = 256
+
+  /// How many lifetimes a cached entry can have, each half the last; from 60 s they reach about Linux's least, 3 s.
+  private static let timeoutSizes: UInt64 = 6
+  /// How often a lease is renewed within its length, so that a few lost messages cost no lock.
+  private static let renewalsPerLease: Int64 = 8
 
   let server: NFSServer
   private let randomness: Randomness
   private var count: UInt64 = 0
   private var pending: [Pending] = []
-  private var lastSent: Int64 = 0
+  private var lastSent: RawInstant = 0
   private var lookups: [Lookup] = []
 
   init(of server: NFSServer, seed: UInt64) {
@@ -46,19 +54,19 @@ final class NFSClient {
   }
 
   /// Until when something that is cached now is trusted; Linux doubles that time while a file stays the same.
-  func expiry(after now: Int64) -> Int64 {
-    now + server.export.attributeTimeout >> Int64(draw().below(6))
+  func expiry(after now: RawInstant) -> RawInstant {
+    now + server.export.attributeTimeout >> Int64(draw().below(Self.timeoutSizes))
   }
 
   /// The request first leaves at a time.
-  func ask(_ operation: String, at time: Int64) -> NFSRequest {
+  func ask(_ operation: String, at time: RawInstant) -> NFSRequest {
     let request: NFSRequest = NFSRequest(
       number: Int(draw().bits >> 1), operation: operation, due: time)
     pending.append(Pending(request: request))
     return request
   }
 
-  func takeSegments(ofNode node: Int, at now: Int64) -> [Segment] {
+  func takeSegments(ofNode node: Int, at now: RawInstant) -> [Segment] {
     pending.removeAll { $0.request?.isAnswered != false }
     var due: [NFSRequest] = pending.compactMap(\.request).filter { $0.due <= now }
     if due.isEmpty, renewal(ofNode: node) <= now {
@@ -74,11 +82,12 @@ final class NFSClient {
   }
 
   /// So often that a few lost messages cost no lock.
-  private func renewal(ofNode node: Int) -> Int64 {
-    server.locks.hasAny(ofNode: node) ? lastSent + server.export.lease / 8 : .max
+  private func renewal(ofNode node: Int) -> RawInstant {
+    server.locks.hasAny(ofNode: node)
+      ? lastSent + server.export.lease / Self.renewalsPerLease : .max
   }
 
-  func deadline(ofNode node: Int) -> Int64 {
+  func deadline(ofNode node: Int) -> RawInstant {
     pending.compactMap(\.request).reduce(renewal(ofNode: node)) {
       $1.isAnswered ? $0 : min($0, $1.due)
     }
@@ -91,11 +100,11 @@ final class NFSClient {
     return request != nil
   }
 
-  func lookup(of name: String, at now: Int64) -> Lookup? {
+  func lookup(of name: String, at now: RawInstant) -> Lookup? {
     lookups.last { $0.name == name && $0.expiry > now }
   }
 
-  func remember(_ name: String, as status: stat?, at now: Int64) {
+  func remember(_ name: String, as status: stat?, at now: RawInstant) {
     lookups.removeAll { $0.name == name || $0.expiry <= now }
     lookups = lookups.suffix(Self.mostLookups) + [(name, status, expiry(after: now))]
   }

@@ -9,7 +9,7 @@ final class NFSCopies {
   /// A file as it was: the real one, with the pages that have changed since.
   struct Version {
     let size: Int
-    let modified: Int64
+    let modified: RawInstant
     fileprivate var pages: [Int: [UInt8]] = [:]
 
     func bytes(at offset: Int, atMost limit: Int, of real: Descriptor) -> [UInt8] {
@@ -35,7 +35,7 @@ final class NFSCopies {
   /// What a client has cached of a file; without a version, that is still the newest.
   private struct View {
     let node: Int
-    let expiry: Int64
+    let expiry: RawInstant
     var version: Version?
   }
 
@@ -46,7 +46,7 @@ final class NFSCopies {
     var views: [View] = []
   }
 
-  var now: Int64 = 0
+  var now: RawInstant = 0
   /// By the numbers of their files.
   private var all: [Int: Copies] = [:]
   /// How many were left when those were last dropped that nobody can see any more.
@@ -67,12 +67,12 @@ final class NFSCopies {
     if isResize { copies.flushed = nil }
     copies.flushed?.save(range, of: real)
     copies.views.removeAll { $0.expiry <= now }
-    for place in copies.views.indices {
-      let isOwn: Bool = copies.views[place].node == file.user
-      if isOwn || copies.views[place].version == nil {
-        copies.views[place].version = isOwn ? nil : present
+    for index in copies.views.indices {
+      let isOwn: Bool = copies.views[index].node == file.user
+      if isOwn || copies.views[index].version == nil {
+        copies.views[index].version = isOwn ? nil : present
       }
-      copies.views[place].version?.save(range, of: real)
+      copies.views[index].version?.save(range, of: real)
     }
     all[file.number] = copies
   }
@@ -88,7 +88,7 @@ final class NFSCopies {
   func isCached(_ file: DataFile, on node: Int) -> Bool { view(of: file, on: node) != nil }
 
   /// A client asks the server, and trusts the answer until a time.
-  func revalidate(_ file: DataFile, on node: Int, until expiry: Int64) {
+  func revalidate(_ file: DataFile, on node: Int, until expiry: RawInstant) {
     if all.count > 2 * keptCount {
       all = all.filter {
         $0.value.file?.isDirty == true || $0.value.views.contains { $0.expiry > now }

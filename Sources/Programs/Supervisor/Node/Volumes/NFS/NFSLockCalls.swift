@@ -16,7 +16,7 @@ struct NFSLockCalls: ServerCallHandler {
   }
 
   /// A client asks again for a lock that was denied; Linux begins with this interval.
-  private static let retryInterval: Int64 = 100_000_000
+  private static let retryInterval: RawDuration = 100_000_000
 
   let call: CallContext
 
@@ -34,11 +34,11 @@ struct NFSLockCalls: ServerCallHandler {
     }
     let locks: NFSLocks = client.server.locks
     if case .unlock = operation {
-      if open.data.user == host.place { open.disk.flush(open.data) }
+      if open.data.user == host.nodeIndex { open.disk.flush(open.data) }
       locks.release(lock)
       return .answer(0)
     }
-    for node in locks.expire(for: lock, at: clock.now) {
+    for node in locks.expire(for: lock, at: clock.now.raw) {
       host.capture?.note(.lostLock, of: open.data.name, on: node)
       host.links.deeds.append(
         "asks for the lock on \(open.data.name), which \(host.plan.names[node]) loses, since its NFS lease has expired"
@@ -51,7 +51,7 @@ struct NFSLockCalls: ServerCallHandler {
       return waits ? retry(through: client) : .failure(EAGAIN)
     default:
       locks.grant(lock)
-      host.capture?.note(.lock, of: open.data.name, on: host.place)
+      host.capture?.note(.lock, of: open.data.name, on: host.nodeIndex)
       client.forget(open.data.name, withFolder: false)
       NFSCalls(call).revalidate(open.data, through: client)
       return .answer(0)
@@ -65,8 +65,9 @@ struct NFSLockCalls: ServerCallHandler {
 
   private func retry(through client: NFSClient) -> Treatment {
     guard !isInterrupted() else { return .interrupt() }
-    let time: Int64 = clock.now + Self.retryInterval
-    let next: NFSRequest? = client.server.node == host.place ? nil : client.ask(call.name, at: time)
+    let time: RawInstant = clock.now.raw + Self.retryInterval
+    let next: NFSRequest? =
+      client.server.node == host.nodeIndex ? nil : client.ask(call.name, at: time)
     thread.call?.request = next
     thread.call?.wasDeniedLock = true
     return .hold(.change)
@@ -76,7 +77,8 @@ struct NFSLockCalls: ServerCallHandler {
     -> NFSLocks.Lock
   {
     NFSLocks.Lock(
-      file: open.data.number, node: host.place, range: range, isExclusive: isExclusive, open: open,
+      file: open.data.number, node: host.nodeIndex, range: range, isExclusive: isExclusive,
+      open: open,
       process: process, isOfProcess: isOfProcess)
   }
 
@@ -93,16 +95,16 @@ struct NFSLockCalls: ServerCallHandler {
       F_GETLK, F_SETLK, F_SETLKW, LockCalls.testOfFile, LockCalls.setOfFile, LockCalls.awaitOfFile,
     ]
     let pointer: Pointer<flock> = call[2]
-    guard call.name == "fcntl", let place = commands.firstIndex(of: command),
+    guard call.name == "fcntl", let index = commands.firstIndex(of: command),
       let given = thread.read(pointer), let range = range(of: given, in: open),
       [F_RDLCK, F_WRLCK, F_UNLCK].contains(Int32(given.l_type))
     else { return nil }
     let operation: Operation =
-      place % 3 == 0
-      ? .test(pointer) : given.l_type == F_UNLCK ? .unlock : .lock(waits: place % 3 == 2)
+      index % 3 == 0
+      ? .test(pointer) : given.l_type == F_UNLCK ? .unlock : .lock(waits: index % 3 == 2)
     return (
       operation,
-      lock(of: range, in: open, isExclusive: given.l_type == F_WRLCK, isOfProcess: place < 3)
+      lock(of: range, in: open, isExclusive: given.l_type == F_WRLCK, isOfProcess: index < 3)
     )
   }
 
@@ -119,7 +121,7 @@ struct NFSLockCalls: ServerCallHandler {
   private func describe(_ obstacle: NFSLocks.Lock?, at pointer: Pointer<flock>) -> Treatment {
     guard let obstacle else { return answer(0, writing: Int16(F_UNLCK), to: pointer.cast()) }
     let range: Range<Int> = obstacle.range
-    let owner: pid_t? = obstacle.node == host.place ? obstacle.process?.virtualIdentifier : nil
+    let owner: pid_t? = obstacle.node == host.nodeIndex ? obstacle.process?.virtualIdentifier : nil
     let found: flock = flock(
       l_type: Int16(obstacle.isExclusive ? F_WRLCK : F_RDLCK), l_whence: 0,
       l_start: range.lowerBound,

@@ -32,23 +32,23 @@ final class NFSLocks {
     }
   }
 
-  private let lease: Int64
+  private let lease: RawDuration
   private var locks: [Lock] = []
-  private var lastHeard: [Int: Int64] = [:]
+  private var lastHeard: [Int: RawInstant] = [:]
 
-  init(lease: Int64) {
+  init(lease: RawDuration) {
     self.lease = lease
   }
 
-  func renew(ofNode node: Int, at now: Int64) { lastHeard[node] = now }
+  func renew(ofNode node: Int, at now: RawInstant) { lastHeard[node] = now }
 
   /// The grace period of a server that has been down.
-  func renewAll(at now: Int64) { lastHeard = lastHeard.mapValues { _ in now } }
+  func renewAll(at now: RawInstant) { lastHeard = lastHeard.mapValues { _ in now } }
 
   func hasAny(ofNode node: Int) -> Bool { locks.contains { $0.node == node && !$0.isAbandoned } }
 
   /// Ends the leases that have run out and stand in the way, as Linux's courteous server does; returns their nodes.
-  func expire(for wanted: Lock, at now: Int64) -> [Int] {
+  func expire(for wanted: Lock, at now: RawInstant) -> [Int] {
     let late: [Int] = locks.filter {
       $0.excludes(wanted) && $0.node != wanted.node && now - (lastHeard[$0.node] ?? 0) > lease
     }.map(\.node)
@@ -59,6 +59,7 @@ final class NFSLocks {
   func obstacle(to wanted: Lock) -> Lock? { locks.first { $0.excludes(wanted) } }
 
   func grant(_ lock: Lock) {
+    assert(obstacle(to: lock) == nil, "the server grants no conflicting locks")
     release(lock)
     locks.append(lock)
   }
@@ -79,7 +80,7 @@ final class NFSLocks {
   func dropReleased() { locks.removeAll { !$0.isHeld } }
 
   func abandon(ofNode node: Int) {
-    for place in locks.indices where locks[place].node == node { locks[place].isAbandoned = true }
+    for index in locks.indices where locks[index].node == node { locks[index].isAbandoned = true }
   }
 
   /// A client that has rebooted tells the server so.

@@ -3,7 +3,7 @@ import OrreryLinux
 import OrreryPlatform
 
 /// The function of an ELF file that an address of a process lies in.
-struct CodePlace: CustomStringConvertible {
+struct CodeLocation: CustomStringConvertible {
   private let file: String
   private let offset: Int
   /// Nil if the file has been stripped.
@@ -49,11 +49,11 @@ struct CodePlace: CustomStringConvertible {
     let (address, entries) = (
       code[2] &+ offset &- code[3], file.values(table[4] / 8, at: table[3]) as [Int]
     )
-    let place: Int? = stride(from: 0, to: entries.count - 2, by: 3).first {
+    let index: Int? = stride(from: 0, to: entries.count - 2, by: 3).first {
       entries[$0 + 1] <= address && address &- entries[$0 + 1] < entries[$0 + 2]
     }
-    return place.map { place in
-      let bytes: [UInt8] = file.values(200, at: names[3] &+ entries[place] & 0xffff_ffff)
+    return index.map { index in
+      let bytes: [UInt8] = file.values(200, at: names[3] &+ entries[index] & 0xffff_ffff)
       return String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
     }
   }
