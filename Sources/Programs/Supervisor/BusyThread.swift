@@ -6,14 +6,14 @@ package struct BusyThread: Equatable, Sendable {
   private static let samplesPerVote: Int = 10
   private static let board: Mutex<(samples: [BusyThread?], winner: BusyThread?)> = Mutex(([], nil))
 
-  /// Its name, and those of its process and node.
+  /// The thread's name, with those of its process and node.
   package let description: String
-  /// Whether its program has not been idle since the sample before.
+  /// Whether the thread's program has not been idle since the previous sample.
   let isRestless: Bool
 
   package static var latest: BusyThread? { board.withLock { $0.winner } }
 
-  /// Takes the thread that runs at this moment, if any does.
+  /// Adds a sample: the thread that runs at this moment, or nil if none does.
   static func add(sample: BusyThread?) {
     board.withLock { board in
       board.samples.append(sample)

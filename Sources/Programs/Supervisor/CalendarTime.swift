@@ -5,15 +5,15 @@ package struct CalendarTime: Hashable, Sendable, CustomStringConvertible {
   /// Where clocks start unless a scenario has a date: 2026-01-01T00:00:00Z.
   package static let usual: CalendarTime = CalendarTime(seconds: 1_767_225_600)
   package static let secondsPerDay: Int = 86_400
-  /// Within these, a pcap file and every runtime can represent the time.
+  /// The years that a scenario's date may have, within which a pcap file and every runtime can represent the time.
   package static let years: ClosedRange<Int> = 1_980...2_099
 
-  /// Since 1970.
+  /// The seconds since 1970-01-01T00:00:00Z.
   package let seconds: Int
 
   package init(seconds: Int) { self.seconds = seconds }
 
-  /// Takes a day, or a day and a time as in RFC 3339, whose seconds and offset are optional.
+  /// Parses a date, or a date and a time as in RFC 3339, whose seconds and offset are optional.
   package init?(_ text: String) {
     let pattern = /(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d)?(?:Z|([+-])([01]\d):([0-5]\d))?)?/
     guard text.allSatisfy(\.isASCII), let match = text.wholeMatch(of: pattern) else { return nil }
@@ -33,7 +33,7 @@ package struct CalendarTime: Hashable, Sendable, CustomStringConvertible {
 
   package var nanoseconds: RawInstant { Int64(seconds) * 1_000_000_000 }
 
-  /// In UTC, such as `2026-01-01`.
+  /// The date in UTC, such as `2026-01-01`.
   package var day: String { String(description.prefix(10)) }
 
   package var description: String {

@@ -11,7 +11,7 @@ package protocol ExternalProgram: AnyObject {
   /// Lets the program do what it can at an instant, at which the node's wall clock shows `wallClock`.
   func run(at now: RawInstant, wallClock: RawInstant) -> ProgramStep
 
-  /// What it has written to stdout since the last line break.
+  /// What the program has written to stdout since the last line break.
   var unendedLine: String { get }
 
   /// Kills the program and every process that it started; later calls do nothing.
@@ -20,48 +20,51 @@ package protocol ExternalProgram: AnyObject {
 
 /// What a program did in one call of `run`.
 package struct ProgramStep: Sendable {
-  /// Among `refusedCalls`, it says that a sanitizer's leak check was turned off, which explains no failure.
+  /// The entry of `refusedCalls` which says that a sanitizer's leak check was turned off; unlike the others, it
+  /// explains no failure.
   package static let leakCheck: String = "detect_leaks"
 
   /// The complete lines of stdout.
   package var output: [String] = []
   /// The lines of stderr, each with the time at which it was completed.
   package var errors: [(time: RawInstant, text: String)] = []
-  /// How many bytes it has written to stderr since the last line break.
+  /// How many bytes the program has written to stderr since the last line break.
   package var unendedLength: Int = 0
   /// The lines that a real server has written to its file of assertions, each with its line break.
   ///
-  /// A last one without is not finished; it comes again when it has grown.
+  /// A last line without a line break is unfinished, and comes again in a later step when it has grown.
   package var assertions: [String] = []
-  /// Of every byte that it and its commands wrote, unfinished lines included, and of how they ended.
+  /// A checksum of every byte that the program and its commands wrote, unfinished lines included, and of how they
+  /// ended.
   package var checksum: UInt64 { digest.value }
   var digest: Digest = Digest()
   /// When the program has to run again even without input; nil if only input can wake it.
   package var wake: RawInstant?
   /// Why the program is gone, if it is.
   package var failure: ProgramFailure?
-  /// The system calls that failed because the supervisor does not simulate them.
+  /// The names of the system calls and features that the program asked for, and that the supervisor does not simulate.
   package var refusedCalls: [String] = []
-  /// The marks at which it stands.
+  /// The marks that the program has just reached, at which it stands still so that a fault can strike.
   package var failpoints: [FailpointHit] = []
-  /// The managed runtimes that have started a thread, or a hook that preempts threads.
+  /// The runtimes, such as CPython, that have started a thread, and whether Orrery's hook preempts their threads.
   package var runtimes: [(name: String, isPreempted: Bool)] = []
-  /// The function and the thread in which it reached the spin limit.
+  /// The function and the thread in which the program reached the spin limit.
   package var spinningPlace: String?
-  /// Threads of which each waits for a lock of the next, without a timeout.
+  /// A deadlock: threads of which each waits without a timeout for a lock that the next holds.
   package var lockCycle: [ThreadPlace] = []
-  /// Whether it waits on futexes that no timer, child or input can wake.
+  /// Whether the program waits on futexes that no timer, child or input can wake.
   package var isStuck: Bool = false
-  /// Whether other processes of it were still alive when it ended.
+  /// Whether other processes of the program were still alive when its first one ended.
   package var hasSurvivors: Bool = false
   /// What the commands beside a real server have done, each with its number; their lines are in `errors` too.
   package var commandEvents: [(command: Int, event: CommandEvent)] = []
   var unmaskedLines: [String: [String]] = [:]
 
-  /// One of its log lines as the program wrote it, for parsing; whatever is shown of that must be masked again.
+  /// Returns a log line as the program wrote it, with its secrets, for parsing; whatever is shown of it must be masked
+  /// again.
   package func unmasked(_ line: String) -> String { unmaskedLines[line]?.last ?? line }
 
-  /// Lines that differ only in a secret come back in their order.
+  /// Returns log lines as the program wrote them; lines that differ only in a secret get their originals in order.
   package func unmasked(_ lines: [String]) -> [String] {
     var left: [String: ArraySlice<String>] = unmaskedLines.mapValues { $0[...] }
     return lines.map { left[$0]?.popFirst() ?? $0 }
@@ -72,19 +75,20 @@ package struct ProgramStep: Sendable {
 
 /// How a program ended, or which limit it exceeded; the program is dead in either case.
 package enum ProgramFailure: Error, Hashable, Sendable {
-  /// A call such as `execve` failed with an errno.
+  /// The program could not be started, because a call such as `execve` failed with an errno.
   case notStarted(call: String, code: Int32)
-  /// A call of the supervisor failed later, probably for want of descriptors.
+  /// A call of the supervisor failed while the program ran, probably for want of descriptors.
   case lostControl(call: String, code: Int32)
-  /// `AllowedCommands` does not have the command.
+  /// The program was not started, because `AllowedCommands` does not have its command.
   case notAllowed
-  /// Its image, and why that cannot be run.
+  /// The program's container image cannot be run; the text names the image and the reason.
   case unusableImage(String)
   case exited(code: Int32)
   case killed(signal: Int32)
   /// A thread used the processor for too long without a system call, or the program without rest.
   case spins
-  /// The same while a timer or another thread could have acted on Linux, and it could not be preempted.
+  /// A thread computed beyond the spin limit and could not be preempted, while a timer or another thread could have
+  /// acted.
   case starvesOthers
   /// A thread waits in a system call that the supervisor does not simulate.
   case blocks(call: String)
@@ -92,22 +96,22 @@ package enum ProgramFailure: Error, Hashable, Sendable {
   case exceedsMemory
   case exceedsThreads
   case exceedsBuffers
-  /// It began LeakSanitizer's check.
+  /// The program began LeakSanitizer's check, which cannot run under ptrace.
   case checksForLeaks
 }
 
-/// What a program may use.
+/// The limits on a supervised program's memory, output and processor time.
 package struct ProgramLimits: Hashable, Sendable {
-  /// The most threads of all its processes together.
+  /// The most threads that all processes of a program may have together.
   package static let threads: Int = 2_000
-  /// What a line of output counts at least, so that floods of short lines end soon too.
+  /// The least number of bytes that a line counts towards the output limit, so that floods of short lines end soon too.
   package static let leastLineBytes: Int = 1_024
 
-  /// The anonymous resident memory of all its processes, in MiB.
+  /// The most anonymous resident memory of all processes of a program, in MiB.
   package var memory: Int = 1_024
-  /// The output on stdout and stderr within one second of its clock, in MiB.
+  /// The most output on stdout and stderr within one second of the program's clock, in MiB.
   package var output: Int = 64
-  /// The processor time of a thread between two system calls, in nanoseconds.
+  /// The spin limit: the most real processor time that a thread may use between two system calls.
   package var spin: RawDuration = 3_000_000_000
 
   /// Creates the default limits.

@@ -1,17 +1,17 @@
 import OrreryPlatform
 
-/// Lets a supervised program go, stopped, so that a debugger can attach to it.
+/// Releases a supervised program, stopped, so that a debugger can attach to it.
 ///
-/// A seccomp filter cannot be removed, and fails every call that it traps once the tracer is gone. So programs
-/// that may be let go start without one, and stop at every call instead; their runs are the same.
+/// A seccomp filter cannot be removed, and fails every call that it traps once the tracer is gone. So programs that may
+/// be let go start without one, and stop at every call instead; their runs are the same.
 package final class HandOver {
   /// A program that is no longer supervised.
   package struct Released: Sendable {
-    /// The process for a debugger.
+    /// The real ID of the process to which a debugger should attach.
     package let process: Int32
     let outputs: [Descriptor]
 
-    /// What it has written to stdout or stderr, after a short wait; nil once it has ended.
+    /// Waits briefly for what the program writes to stdout or stderr, and returns that; nil once it has ended.
     package func output() -> [UInt8]? {
       var requests: [pollfd] = outputs.map {
         pollfd(fd: $0.number, events: Int16(POLLIN), revents: 0)
@@ -27,9 +27,9 @@ package final class HandOver {
     }
   }
 
-  /// Once this is set, the next program that would run is let go, with its input unread.
+  /// Whether the next program that would run is to be released to a debugger, with its input unread.
   package var isDue: Bool = false
-  /// That program, which is killed when its world ends.
+  /// The program that has been released, if any; it is killed when the simulation ends.
   package internal(set) var released: Released?
 
   package init() {}

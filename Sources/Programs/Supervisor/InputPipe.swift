@@ -2,7 +2,8 @@ import OrreryPlatform
 
 /// The stdin of a program, and the input that it has not taken yet.
 struct InputPipe {
-  /// We keep this end open too, so that writing to a dead program raises no SIGPIPE.
+  /// The program's end of the pipe, which the supervisor keeps open too so that writing to a dead program raises no
+  /// SIGPIPE.
   let reading: Descriptor
   private let writing: Descriptor
   private var backlog: ArraySlice<UInt8> = []

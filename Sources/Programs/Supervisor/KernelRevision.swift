@@ -3,6 +3,6 @@
 /// A seed means one run only within a revision; CONTRIBUTING.md says when to raise it.
 package enum KernelRevision {
   package static let current: Int = 3
-  /// That of the files which name none.
+  /// The revision that is assumed for capsules and results which record none.
   package static let first: Int = 1
 }

@@ -5,9 +5,9 @@ import OrreryPlatform
 
 /// Everything that decides how a program starts.
 package struct Launch: Sendable {
-  /// What a Maelstrom node inherits besides the variables of the runtimes; others differ between shells.
+  /// The variables that a Maelstrom node inherits besides those of language runtimes; others differ between shells.
   private static let inheritedNames: [String] = ["PATH", "HOME", "USER"]
-  /// Both keep a runtime from writing files that the next run would find.
+  /// The environment entries that keep Python and the JVM from writing files which the next run would find.
   static let defaults: [String] = [
     "PYTHONDONTWRITEBYTECODE=1", "JAVA_TOOL_OPTIONS=-XX:-UsePerfData",
   ]
@@ -17,21 +17,22 @@ package struct Launch: Sendable {
   /// The program's working directory.
   package let directory: String
   package let limits: ProgramLimits
-  /// The name of its node in the call log.
+  /// The name of the program's node, as the call log shows it.
   package var node: String = ""
   package var instruments: Instruments = Instruments()
-  /// What its call log must not show.
+  /// The secrets that the call log must mask.
   var secrets: Secrets = Secrets()
   var isSetup: Bool = false
   var isProcessOne: Bool = false
-  /// Whether its stdin is `/dev/null`.
+  /// Whether the program's stdin is `/dev/null`.
   var hasEmptyInput: Bool = false
   /// Where the program lies in its image, if it has one.
   var path: String?
-  /// What differs for a real server, whose paths are those of its sandbox: variables, and the use of stdout.
+  /// For a real server: its environment, and whether its stdout carries replies; nil for a Maelstrom node.
   var server: (environment: [String], replies: Bool)?
 
-  /// Runs some work with the sandbox for a program that has these words and variables.
+  /// A function that calls `work` with the sandbox for a program, given the program's arguments and environment as
+  /// `texts`.
   typealias Confinement = (_ texts: [String], _ work: (UnsafePointer<orrery_sandbox>) -> pid_t) ->
     pid_t
 
@@ -43,7 +44,7 @@ package struct Launch: Sendable {
   /// The path for `execve`.
   var program: String { path ?? words[0] }
 
-  /// The words for `execve`.
+  /// The program's path and arguments for `execve`.
   private var words: [String] {
     guard path == nil else { return command }
     let rest: [String] = Array(command.dropFirst())
@@ -54,7 +55,7 @@ package struct Launch: Sendable {
     return [found.map(SearchPath.spelling(ofProgram:)) ?? command[0]] + rest
   }
 
-  /// Makes an argument absolute if it is a path, or a list of paths, since the directory changes.
+  /// Makes an argument absolute if it is a path or a list of paths, since the program starts in another directory.
   ///
   /// One without a dot or a slash is left alone: `broadcast` may be a subcommand although a file has that name.
   private static func anchored(_ argument: String) -> String {
@@ -64,7 +65,8 @@ package struct Launch: Sendable {
     return parts.map(MachinePath.absolute).joined(separator: ":")
   }
 
-  /// A real server gets only what its command brings; of two entries with one name the later counts.
+  /// The program's environment, sorted; a real server inherits nothing here, and of two entries with one name the later
+  /// counts.
   private var environment: [String] {
     let own: [String] =
       server.map { ["TZ=UTC"] + $0.environment }
@@ -76,7 +78,9 @@ package struct Launch: Sendable {
     return server == nil ? entries : ServerEnvironment.padded(entries)
   }
 
-  /// Starts the program in a process group, zero for its own; with a filter, even an empty one, it is traced.
+  /// Starts the program in a process group, or a new one for zero, and returns its ID.
+  ///
+  /// With a seccomp filter, even an empty one, it is traced.
   func spawn(
     streams: [Int32], group: pid_t, filter: [UInt]?, confine: Confinement? = nil
   ) throws(ProgramFailure) -> pid_t {

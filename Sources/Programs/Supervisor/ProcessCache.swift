@@ -9,7 +9,7 @@ package final class ProcessCache<Key: Equatable & Sendable, Value: Sendable>: Se
 
   package init() {}
 
-  /// `make` must not use the same cache.
+  /// Returns the cached value for a key, or stores and returns that of `make`, which must not use the same cache.
   package func value(for key: Key, make: () -> Value) -> Value {
     entries.withLock { entries in
       if let known = entries.first(where: { $0.key == key }) { return known.value }

@@ -8,7 +8,7 @@ import OrreryPlatform
 package final class ProcessorPin {
   private let thread: Int = RealCall.getThread(0, 0)
   private var original: [UInt64] = Array(repeating: 0, count: 16)
-  /// A lock on the processor's directory in sysfs, by which concurrent runs choose different ones.
+  /// A lock on the processor's directory in sysfs, by which concurrent runs choose different processors.
   private var claim: Descriptor?
 
   /// Pins to the current processor, or to the next one if another run has claimed that.

@@ -9,7 +9,7 @@ import Synchronization
 ///
 /// They are of the contents alone, so they are equal wherever the files lie. Libraries are not covered.
 package struct ProgramFiles {
-  /// A process reads each file once.
+  /// The fingerprints computed so far, by path, so that a process reads each file only once.
   private static let known: Mutex<[String: Digest]> = Mutex([:])
 
   package private(set) var fingerprints: [(name: String, text: String)] = []
@@ -32,7 +32,7 @@ package struct ProgramFiles {
     for name in files { add(name, at: path(of: "./" + name)) }
   }
 
-  /// A word without a dot or a slash names no file, as for `Launch` and `HostPlan`.
+  /// The path of the file that a word of a command names, or nil; a word without a dot or a slash names none.
   private func path(of word: String) -> String? {
     guard word.contains(where: "./".contains), !word.allSatisfy("./".contains) else { return nil }
     let prefixes: [String] = ["$ORRERY_FOLDER/", "${ORRERY_FOLDER}/", NodePaths.scenario + "/"]
@@ -77,7 +77,7 @@ package struct ProgramFiles {
     }
   }
 
-  /// Of a folder it takes neither hidden files nor Python's caches, and follows no link to another folder.
+  /// The checksum of a file or folder; in a folder it skips hidden files, Python's caches and links to other folders.
   private static func digest(of path: String) -> Digest {
     if MachinePath.isFile(path) { return Digest(resuming: orrery_checksum(path)) }
     var digest: Digest = Digest()

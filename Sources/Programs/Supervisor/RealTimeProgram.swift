@@ -8,7 +8,8 @@ package final class RealTimeClock {
   /// Starts the clock at zero.
   package init() {}
 
-  /// Sleeps until an instant; a program whose `run` is overdue belongs to a paused node, and is stopped.
+  /// Sleeps until real time reaches an instant; a program whose `run` is overdue belongs to a paused node, and gets
+  /// SIGSTOP.
   fileprivate func wait(until now: RawInstant) {
     for program in programs where program.due < now { program.suspend() }
     let (seconds, attoseconds) = (origin + .nanoseconds(now) - .now).components
@@ -21,7 +22,8 @@ package final class RealTimeClock {
 
 /// An ordinary process, whose pipes are polled: the fallback where supervision is impossible.
 final class RealTimeProgram: ExternalProgram {
-  /// Kills its process group when its stdin ends, which it does however we die.
+  /// A shell script that kills the program's process group when the script's stdin ends, which happens however Orrery
+  /// dies.
   ///
   /// It first reads the program's ID, because a wrapper such as `timeout` starts a group of its own.
   private static let guardScript: String =
@@ -33,7 +35,7 @@ final class RealTimeProgram: ExternalProgram {
   private let limits: ProgramLimits
   private var streams: Streams
   private let lifeline: Descriptor
-  /// The guard, which leads the process group; zero once all are dead.
+  /// The ID of the guard shell, which leads the process group; zero once all are dead.
   private var group: pid_t
   private var identifier: pid_t = 0
   private var lastActivity: RawInstant?

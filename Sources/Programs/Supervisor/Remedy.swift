@@ -2,11 +2,13 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// What to change about a machine on which a call of the supervisor fails.
+/// Works out the advice for a machine on which a call that the supervisor needs fails, such as `ptrace` or `unshare`.
 struct Remedy {
   /// The kernel's release, such as `6.1.0-18-amd64`.
   var release: String = Self.lines(of: "/proc/sys/kernel/osrelease").joined()
   var hasSeccompFilter: Bool = Self.lines(of: "/proc/self/status").contains("Seccomp:\t2")
+  /// Whether Orrery seems to run on an emulated processor.
+  ///
   /// Rosetta names itself as the processor's vendor, and QEMU may show the real processor.
   var isEmulated: Bool = Self.lines(of: "/proc/cpuinfo").prefix(12).contains {
     $0.hasSuffix("VirtualApple") || $0.hasPrefix("CPU implementer")
@@ -14,13 +16,13 @@ struct Remedy {
   var restrictsNamespaces: Bool =
     Self.lines(of: "/proc/sys/kernel/apparmor_restrict_unprivileged_userns") == ["1"]
 
-  /// The kernel's files have no size.
+  /// Reads the first lines of a file in `/proc`, which reports no size.
   private static func lines(of path: String) -> [Substring] {
     let bytes: [UInt8] = Descriptor.open(path, flags: O_RDONLY)?.bytes(at: 0, count: 4_096) ?? []
     return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
   }
 
-  /// A clause about a call that has failed with an errno.
+  /// Says, as a clause, what to change about the machine so that a call no longer fails with an errno.
   func text(for call: String, code: Int32) -> String {
     if isEmulated || call == "ptrace" && code == ENOSYS {
       return

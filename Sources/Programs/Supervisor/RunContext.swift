@@ -2,28 +2,30 @@
 ///
 /// None of it changes a run, except a choice of stalls, or a person in a debugger. One run uses it at a time.
 package struct RunContext: @unchecked Sendable {
-  /// Keeps the logs, files and traffic of one run of real servers.
+  /// Keeps the logs, files and traffic of one run of real servers; nil if they are not wanted.
   package var recording: ServerRecording?
   package var feed: ClusterFeed?
   package var instruments: Instruments = Instruments()
-  /// Nil if a run has hosts of its own.
+  /// Supplies the recorded host calls that the run replays, as for a snapshot; nil if the run has hosts of its own.
   var keeper: (any TapeKeeper)?
 
   package init() {}
 
-  /// Lets the worlds of one seed share their programs, which then run only once, however often a study goes back.
+  /// Lets all replays of one seed share their programs, which then run only once, however often `study` goes back in
+  /// time.
   package mutating func sharePrograms() { keeper = SharedRun() }
 }
 
-/// The part of a `RunContext` that reaches each supervised program.
+/// The optional observers of a run, such as the call log and a debugger, which reach each supervised program.
 ///
-/// Hosts keep it, so it must not keep them.
+/// Hosts keep this value, so it must not refer to hosts.
 package struct Instruments: @unchecked Sendable {
   package var callLog: CallLog?
   package var console: TestConsole?
   package var handOver: HandOver?
   package var debugger: Debugger?
   package var coverage: CoverageLog?
-  /// For a rerun: the only stalls that it has, as lengths by their keys.
+  /// For a rerun: the only thread stalls that it is to have, as their lengths by their keys; nil to draw them from the
+  /// seed.
   package var stalls: [UInt64: RawDuration]?
 }

@@ -13,22 +13,24 @@ struct Streams {
   static let firstCommand: Int = 3
 
   private var input: InputPipe
-  /// Our ends of stdout and stderr.
+  /// The supervisor's ends of the pipes for stdout and stderr.
   let outputs: [Descriptor]
-  /// The program's ends of the same, until it has started.
+  /// The program's ends of the pipes for stdout and stderr, which are kept only until it has started.
   private var theirs: [Descriptor]
-  /// Our ends of the outputs of commands, whose streams are numbered from `firstCommand`.
+  /// The supervisor's ends of the outputs of commands beside the program, whose streams are numbered from
+  /// `firstCommand`.
   private var commandOutputs: [Descriptor] = []
-  /// The commands that take requests; the stdout of each is the stream after its own.
+  /// The stdin pipes of the commands that take requests, by their numbers; the stdout of each is the stream with the
+  /// next number.
   private var commandInputs: SortedMap<Int, InputPipe> = SortedMap()
   private var partialLines: [[UInt8]] = [[], [], []]
   private let limit: Int
-  /// The second of the program's clock in which it wrote last, and how much.
+  /// The second of the program's clock in which it last wrote, and how many bytes it wrote in that second.
   private var written: (second: Int64, bytes: Int) = (0, 0)
-  /// How many bytes it has written in all.
+  /// How many bytes the program has written in all.
   private(set) var total: Int = 0
   private var hasNewAssertions: Bool = false
-  /// The lines so far.
+  /// The step that collects the program's output and events until `takeStep` hands it out.
   var step: ProgramStep = ProgramStep()
   /// Whether stdout is dropped: what a program sends after a limit was exceeded depends on real time.
   var isMuted: Bool = false
@@ -45,7 +47,7 @@ struct Streams {
     limit = limits.output << 20
   }
 
-  /// Starts the program with the other ends.
+  /// Starts the program with these pipes as its stdin, stdout and stderr, and returns its process ID.
   mutating func connect(
     to launch: Launch, group: pid_t, filter: [UInt]?, confine: Launch.Confinement? = nil
   ) throws(ProgramFailure) -> pid_t {
@@ -112,7 +114,7 @@ struct Streams {
     guard max(written.bytes, partialLines[stream].count) <= limit else { throw .floodsOutput }
   }
 
-  /// Fills and drains the real pipe behind a non-blocking descriptor, which gives epoll an edge.
+  /// Signals to epoll that an output has room again, by filling and draining the real pipe behind its descriptor.
   func signalRoom(in stream: Int, through copy: Descriptor, capacity: Int) {
     var bytes: [UInt8] = Array(repeating: 0, count: capacity)
     _ = write(copy.number, bytes, capacity)
@@ -136,7 +138,7 @@ struct Streams {
     }
   }
 
-  /// The lines since the last call; the last words of a program need no line break.
+  /// Returns the output and events since the last call; after a failure, an unfinished last log line is included.
   mutating func takeStep(at time: RawInstant, failure: ProgramFailure?) -> ProgramStep {
     if failure == .floodsOutput {
       (step.output, step.errors) = ([], step.errors.suffix(100))
@@ -156,7 +158,7 @@ struct Streams {
 }
 
 extension ProgramFailure {
-  /// Leaves out the text of a signal or an errno, which depends on the C library.
+  /// A number for how the program ended, without the text of a signal or an errno, which depends on the C library.
   fileprivate var fingerprint: UInt64 {
     switch self {
     case .exited(let code): UInt64(code) << 8

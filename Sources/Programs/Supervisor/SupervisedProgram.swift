@@ -7,7 +7,7 @@ import OrreryPlatform
 /// A call that would wait is held at its seccomp stop, so the program is quiescent exactly when no thread
 /// is runnable. Time passes only by the cost of calls and between two calls of `run`.
 final class SupervisedProgram: ExternalProgram {
-  /// A fault that is aimed at a mark strikes within a few nanoseconds.
+  /// How long a program stands still at a mark; a fault that is aimed there strikes within a few nanoseconds.
   private static let failpointTime: Nanoseconds = Nanoseconds(10)
 
   let kernel: SimulatedKernel
@@ -69,7 +69,8 @@ final class SupervisedProgram: ExternalProgram {
     return step
   }
 
-  /// Runs until the program is quiescent or too far ahead of the world; returns when it goes on.
+  /// Runs threads until none can run or the program is too far ahead of the simulation; returns when it has to run
+  /// next, if ever.
   private func runThreads() -> ProgramInstant? {
     let (clock, scheduler) = (kernel.clock, kernel.scheduler)
     while kernel.failure == nil {
@@ -94,7 +95,7 @@ final class SupervisedProgram: ExternalProgram {
     return nil
   }
 
-  /// Goes on with the forks of its processes.
+  /// Goes on with another real process group, that of the forks which a snapshot has restored.
   func move(toGroup group: pid_t) {
     kernel.table.group = group
     watchdog.move(toGroup: group)

@@ -4,7 +4,7 @@ import OrreryPlatform
 
 /// Whether programs can run on virtual time on this machine.
 package enum Supervision {
-  /// Why they cannot, as a clause; nil if they can.
+  /// Why programs cannot be supervised on this machine, as a clause; nil if they can.
   ///
   /// Found once, by supervising a shell that exits at once.
   package static let obstacle: String? = {

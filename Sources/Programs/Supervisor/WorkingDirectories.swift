@@ -18,7 +18,7 @@ package final class WorkingDirectories {
 
   private let root: String
   private let lock: Descriptor
-  /// A fork leaves the directory alone.
+  /// The process that created the directory; only that one removes it, and not a fork.
   private let owner: pid_t = getpid()
 
   /// Creates the directory; all have names of one length, which keeps the memory layout of programs alike.

@@ -1,4 +1,4 @@
-/// The values of options and control messages, as they lie in memory.
+/// Conversions between integers and their bytes in memory, for socket options and control messages.
 extension [UInt8] {
   package init(words: [Int32]) { self = words.withUnsafeBytes { [UInt8]($0) } }
 
@@ -7,7 +7,7 @@ extension [UInt8] {
     self = Swift.withUnsafeBytes(of: integer) { [UInt8]($0) }
   }
 
-  /// Itself with zeros behind, up to a size.
+  /// These bytes with zeros appended, up to a size.
   package func padded(to size: Int) -> [UInt8] {
     self + [UInt8](repeating: 0, count: Swift.max(0, size - count))
   }

@@ -8,7 +8,7 @@ package enum CallNumbers {
       return zip(words.dropFirst(), first...)
     })
 
-  /// Those of all architectures.
+  /// The system calls whose numbers are the same on all architectures.
   ///
   /// Each line has the number of its first call; the others follow without a gap.
   private static let common: String = """

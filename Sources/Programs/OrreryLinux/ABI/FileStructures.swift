@@ -1,7 +1,7 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// `iovec`.
+/// Linux's `iovec`: the address and length of a buffer in a program's memory.
 package struct IOVector: BitwiseCopyable {
   package let base: Pointer<UInt8>
   package let length: Int
@@ -12,7 +12,7 @@ package struct IOVector: BitwiseCopyable {
   }
 }
 
-/// `statfs`.
+/// Linux's `struct statfs`, the result of the call of that name.
 package struct FileSystemStatus: BitwiseCopyable {
   /// `EXT4_SUPER_MAGIC`.
   package static let ext4: Int = 0xef53
@@ -69,9 +69,9 @@ package struct MaskArgument: BitwiseCopyable {
 
 /// The events of `poll` that go together, or that Swift's C library lacks.
 package enum PollEvents {
-  /// `POLLIN` and `POLLRDNORM`.
+  /// The events of a readable file: `POLLIN` and `POLLRDNORM`.
   package static let readable: Int32 = POLLIN | 0x40
-  /// `POLLOUT` and `POLLWRNORM`.
+  /// The events of a writable file: `POLLOUT` and `POLLWRNORM`.
   package static let writable: Int32 = POLLOUT | 0x100
   /// `POLLWRBAND`, which a UDP socket reports as well.
   package static let writableBand: Int32 = 0x200

@@ -1,15 +1,15 @@
 #if os(Linux)
 /// The constants of Linux that Swift's C library lacks, or has with an unwieldy type.
 package enum Linux {
-  /// `_NSIG`.
+  /// The highest signal number, `_NSIG`.
   package static let lastSignal: Int32 = 64
-  /// `__WALL`: threads too.
+  /// The wait option `__WALL`, which selects threads as well as child processes.
   package static let allChildren: Int32 = 0x4000_0000
-  /// `P_PID`.
+  /// `P_PID`, with which `waitid` selects one child by its ID.
   package static let oneChild: Int32 = 1
-  /// `TIMER_ABSTIME`, and the same for a timerfd.
+  /// `TIMER_ABSTIME` and `TFD_TIMER_ABSTIME`, which make a timer's time an instant and not a delay.
   package static let absoluteTime: Int = 1
-  /// `ITIMER_REAL`.
+  /// `ITIMER_REAL`, the interval timer that counts real time and sends SIGALRM.
   package static let realTimer: Int32 = 0
 
   /// `MAP_FIXED_NOREPLACE` and `MAP_DROPPABLE`.
@@ -17,7 +17,7 @@ package enum Linux {
   /// `MREMAP_MAYMOVE` and `MREMAP_FIXED`.
   package static let (mayMove, movesToAddress): (Int, Int) = (1, 2)
 
-  /// `O_PATH`.
+  /// `O_PATH`, which opens a descriptor that only names a file.
   package static let pathOnly: Int32 = 0x20_0000
   /// `__O_TMPFILE`.
   package static let temporaryFile: Int32 = 0x40_0000
@@ -25,9 +25,9 @@ package enum Linux {
   package static let (noReplace, exchange): (Int32, Int32) = (1, 2)
   /// `FALLOC_FL_KEEP_SIZE`.
   package static let keepSize: Int32 = 1
-  /// `CLOSE_RANGE_CLOEXEC`.
+  /// `CLOSE_RANGE_CLOEXEC`, with which `close_range` only marks descriptors to be closed at exec.
   package static let onlyMarks: Int = 4
-  /// `UIO_MAXIOV`.
+  /// The most buffers in one vectored read or write, `UIO_MAXIOV`.
   package static let mostVectors: Int = 1_024
 
   /// `SOCK_STREAM`, `SOCK_DGRAM` and `SOCK_TYPE_MASK`.

@@ -1,5 +1,5 @@
 #if os(Linux)
-/// `rusage`.
+/// Linux's `rusage`, in which everything but the user time is zero.
 package struct ResourceUsage: BitwiseCopyable {
   var userTime: TimeValue
   var systemTime: TimeValue = TimeValue(nanoseconds: 0)
@@ -10,7 +10,7 @@ package struct ResourceUsage: BitwiseCopyable {
   }
 }
 
-/// `tms`, in ticks of 10 ms.
+/// Linux's `tms`, the result of `times`, in ticks of 10 ms.
 package struct ProcessTimes: BitwiseCopyable {
   package static let tick: Int = 10_000_000
 
@@ -24,7 +24,7 @@ package struct ProcessTimes: BitwiseCopyable {
   }
 }
 
-/// `sysinfo`.
+/// Linux's `struct sysinfo`, the result of the call of that name.
 package struct SystemInfo: BitwiseCopyable {
   let uptime: Int
   var loads: InlineArray<3, Int> = InlineArray(repeating: 0)
@@ -49,7 +49,7 @@ package struct SystemInfo: BitwiseCopyable {
   }
 }
 
-/// `utsname`.
+/// Linux's `utsname`, the result of `uname`.
 package struct KernelNames: BitwiseCopyable {
   /// A C string of a fixed length.
   package struct Name: BitwiseCopyable {

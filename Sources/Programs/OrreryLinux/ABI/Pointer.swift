@@ -1,5 +1,5 @@
 #if os(Linux)
-/// An address in the memory of a supervised program, and what lies there.
+/// An address in the memory of a supervised program, typed by the value that lies there.
 ///
 /// Its members are inlinable, since other modules cannot specialise a `package` generic otherwise.
 @usableFromInline package struct Pointer<Value: BitwiseCopyable>: BitwiseCopyable, Equatable {

@@ -46,7 +46,9 @@ package enum PtraceEvent: Int32 {
 
   /// The signal of a stop at the beginning or end of a call, under `PTRACE_O_TRACESYSGOOD`.
   package static let callSignal: Int32 = 0x85
-  /// That option, all events, and `PTRACE_O_EXITKILL`: no tracee outlives its tracer.
+  /// The ptrace options of every tracee: `PTRACE_O_TRACESYSGOOD`, all of these events, and `PTRACE_O_EXITKILL`.
+  ///
+  /// With the last, no tracee outlives its tracer.
   package static let options: Int = 1 | 1 << 1 | 1 << 2 | 1 << 3 | 1 << 4 | 1 << 7 | 1 << 20
 }
 #endif

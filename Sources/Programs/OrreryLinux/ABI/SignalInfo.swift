@@ -10,10 +10,10 @@ package struct SignalInfo: BitwiseCopyable {
   var error: Int32 = 0
   package var code: Int32
   var padding: Int32 = 0
-  /// The process that sent it, the child that it is about, or its timer.
+  /// The ID of the process that sent the signal, of the child that it is about, or of its timer.
   package var sender: Int32
   package var userOrOverrun: Int32 = 0
-  /// What was sent with it; the status of a child is its lower half.
+  /// The value that was sent with the signal; for SIGCHLD, its lower half is the child's status.
   var value: Int64
   package var childUserTime: Int64 = 0
   package var childSystemTime: Int64 = 0
@@ -26,7 +26,7 @@ package struct SignalInfo: BitwiseCopyable {
     self.value = value
   }
 
-  /// About the end of a child, with `CLD_EXITED` or `CLD_KILLED`.
+  /// Creates the details of the SIGCHLD for a child that has ended with a `waitpid` status.
   package init(ofChild child: Int32, status: Int32) {
     let signal: Int32 = status & 0x7f
     self.init(
@@ -37,7 +37,7 @@ package struct SignalInfo: BitwiseCopyable {
   package var isAboutChild: Bool { signal == SIGCHLD && code > 0 }
 }
 
-/// `signalfd_siginfo`.
+/// Linux's `signalfd_siginfo`, which a read of a signalfd returns for each signal.
 package struct SignalRecord: BitwiseCopyable {
   let signal: Int32
   let error: Int32
@@ -74,7 +74,7 @@ package struct SignalRecord: BitwiseCopyable {
   }
 }
 
-/// `sigevent`.
+/// Linux's `sigevent`, which says how a POSIX timer notifies its process.
 package struct SignalEvent: BitwiseCopyable {
   /// `SIGEV_NONE` and `SIGEV_THREAD_ID`.
   package static let (silent, toThread): (Int32, Int32) = (1, 4)

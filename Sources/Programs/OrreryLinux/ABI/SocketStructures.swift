@@ -4,13 +4,13 @@ package import OrreryPlatform
 /// `sockaddr_in`; every other address begins with its family too.
 package struct SocketAddress: BitwiseCopyable {
   package let family: UInt16
-  /// In network byte order, like the address; the path of a `sockaddr_un` begins here.
+  /// The port in network byte order; in a `sockaddr_un`, the path begins here.
   package let port: UInt16
   package let address: UInt32
   var padding: (UInt32, UInt32) = (0, 0)
 }
 
-/// `msghdr`.
+/// Linux's `msghdr`, the argument of `sendmsg` and `recvmsg`.
 package struct MessageHeader: BitwiseCopyable {
   package let name: Pointer<SocketAddress>
   package let nameLength: UInt32
@@ -30,7 +30,7 @@ package struct ControlMessage {
   package let level: Int32
   package let type: Int32
   package let data: [UInt8]
-  /// Where its data lies in the buffer that it was read from.
+  /// The offset of the message's data in the buffer that it was read from.
   package var offset: Int
 
   package init(level: Int32, type: Int32, data: [UInt8], offset: Int = 0) {
@@ -43,13 +43,13 @@ package struct ControlMessage {
   /// Whether it is `SCM_CREDENTIALS`, whose data begins with the ID of a process.
   package var hasCredentials: Bool { level == SOL_SOCKET && type == 2 && data.count >= 12 }
 
-  /// What `SCM_RIGHTS` passes.
+  /// The descriptors that the message passes; empty unless it is `SCM_RIGHTS`.
   package var descriptors: [Int32] {
     guard level == SOL_SOCKET, type == 1 else { return [] }
     return (0..<data.count / 4).map { data.integer(Int32.self, at: 4 * $0) }
   }
 
-  /// Those in a buffer, up to the first that is malformed.
+  /// Parses the control messages in a buffer, up to the first that is malformed.
   package static func all(in bytes: [UInt8]) -> [ControlMessage] {
     var (messages, start): ([ControlMessage], Int) = ([], 0)
     while case let length = bytes.integer(Int.self, at: start), length >= headerSize,
@@ -65,7 +65,7 @@ package struct ControlMessage {
     return messages
   }
 
-  /// As much of some as a buffer has room for, and whether that is less than all.
+  /// Encodes control messages into at most `room` bytes, and says whether any was cut short.
   package static func bytes(of messages: [ControlMessage], atMost room: Int) -> (
     bytes: [UInt8], isCut: Bool
   ) {
@@ -82,7 +82,7 @@ package struct ControlMessage {
   }
 }
 
-/// `f_owner_ex`.
+/// Linux's `f_owner_ex`, the process or group that gets a file's `SIGIO`.
 package struct FileOwner: BitwiseCopyable {
   /// `F_OWNER_PID` and `F_OWNER_PGRP`.
   package static let (process, group): (Int32, Int32) = (1, 2)
@@ -95,7 +95,7 @@ package struct FileOwner: BitwiseCopyable {
     self.identifier = identifier
   }
 
-  /// As `F_GETOWN` has it: negative for a process group.
+  /// The owner's ID as `F_GETOWN` returns it, which is negative for a process group.
   package var signed: pid_t { kind == Self.group ? -identifier : identifier }
 
   package init(signed: pid_t) {
@@ -104,14 +104,14 @@ package struct FileOwner: BitwiseCopyable {
   }
 }
 
-/// `mmsghdr`.
+/// Linux's `mmsghdr`, one message of `sendmmsg` or `recvmmsg`.
 package struct BatchEntry: BitwiseCopyable {
   let header: MessageHeader
   package let length: UInt32
   let padding: UInt32
 }
 
-/// `ucred`.
+/// Linux's `ucred`, the process and user at the other end of a Unix socket.
 package struct PeerCredentials: BitwiseCopyable {
   package let process: pid_t
   let user: uid_t

@@ -7,7 +7,7 @@
   static var unit: Int64 { get }
   var seconds: Int64 { get }
   var fraction: Int64 { get }
-  /// Whether a call that is given it fails with `EINVAL`.
+  /// Whether the time is out of range, so that a call which is given it fails with `EINVAL`.
   var isMalformed: Bool { get }
 
   init(seconds: Int64, fraction: Int64)
@@ -20,14 +20,14 @@ extension TimeFormat {
     self.init(seconds: nanoseconds / Self.second, fraction: nanoseconds % Self.second / Self.unit)
   }
 
-  /// At most about 2⁶², so that adding it to a time cannot overflow.
+  /// The time in nanoseconds, clamped to between zero and about 2⁶² so that adding it to a time cannot overflow.
   @inlinable package var nanoseconds: Int64 {
     min(max(0, seconds), (1 << 62) / Self.second) * Self.second
       + min(max(0, fraction), Self.second) * Self.unit
   }
 }
 
-/// `timespec`.
+/// Linux's `timespec`: seconds and nanoseconds.
 package struct TimeSpec: TimeFormat {
   package static var unit: Int64 { 1 }
   package let seconds: Int64
@@ -41,7 +41,7 @@ package struct TimeSpec: TimeFormat {
   package var isMalformed: Bool { seconds < 0 || !(0..<Self.second).contains(fraction) }
 }
 
-/// `timeval`.
+/// Linux's `timeval`: seconds and microseconds.
 package struct TimeValue: TimeFormat {
   package static var unit: Int64 { 1_000 }
   package let seconds: Int64
@@ -55,7 +55,7 @@ package struct TimeValue: TimeFormat {
   package var isMalformed: Bool { false }
 }
 
-/// `itimerspec` or `itimerval`.
+/// Linux's `itimerspec` or `itimerval`: a timer's interval, and the time until it expires.
 package struct TimerSetting<Format: TimeFormat>: BitwiseCopyable {
   package let interval: Format
   package let value: Format
@@ -66,7 +66,7 @@ package struct TimerSetting<Format: TimeFormat>: BitwiseCopyable {
   }
 }
 
-/// `timezone`.
+/// Linux's `timezone`, the second result of `gettimeofday`.
 package struct ZoneOffset: BitwiseCopyable {
   var minutesWest: Int32 = 0
   var daylightSaving: Int32 = 0

@@ -12,17 +12,18 @@ package enum Architecture {
   package static let name: String = "aarch64"
   /// What OCI images call it.
   package static let imageName: String = "arm64"
-  /// `AUDIT_ARCH_AARCH64`, by which a seccomp filter tells whose numbers a call uses.
+  /// `AUDIT_ARCH_AARCH64`, by which a seccomp filter checks that a call uses this architecture's numbers.
   package static let auditIdentifier: UInt32 = 0xc000_00b7
   /// `O_DIRECT`, and the kernel's `O_LARGEFILE`.
   package static let (directFlag, largeFileFlag): (Int32, Int32) = (0x1_0000, 0x2_0000)
-  /// There is no `MAP_32BIT`.
+  /// Zero, since arm64 has no `MAP_32BIT`.
   package static let lowMappingFlag: Int32 = 0
-  /// `svc 0`.
+  /// The instruction that makes a system call, `svc #0`.
   package static let callInstruction: Int = 0xd400_0001
-  /// Switching the trap of the counter costs little here.
+  /// Whether the supervisor's thread gains by trapping the time counter too; on arm64, switching that trap costs
+  /// little.
   package static let sharesCounterTrap: Bool = false
-  /// The arguments of each `prctl` that a process must make after exec, which resets both.
+  /// The option and value of each `prctl` that a process must make again after every exec.
   ///
   /// `PR_SET_TSC` traps the counter in generated code, from Linux 6.12 on. `PR_PAC_SET_ENABLED_KEYS` keeps random
   /// signatures out of return addresses.
@@ -37,15 +38,17 @@ package enum Architecture {
   package static let userAddresses: Range<Int> = 0x1_0000..<0x1_0000_0000_0000
   /// Linux maps downwards from here if randomisation is off.
   package static let mappingBase: Int = 0xffff_f800_0000
-  /// With randomisation, mappings may lie `addressSpread` below the first, and a program as far above the second.
+  /// The addresses below which large mappings, and above which a program, are placed at a seeded distance of up to
+  /// `addressSpread`.
   package static let (largeMappingBase, programBase): (Int, Int) = (
     0xffff_c000_0000, 0xaaab_0000_0000
   )
   package static let addressSpread: Int = 1 << 30
 
-  /// Each `mrs` that is a `ProcessorQuery` loses its highest byte, which leaves an undefined instruction.
+  /// Finds the `mrs` instructions that the supervisor emulates, and makes each undefined by clearing its highest byte.
   ///
-  /// So the counter is virtual on every kernel. The linker may put constants into the segment of the code.
+  /// So the time counter is virtual on every kernel. Only code sections are searched, since the linker may put
+  /// constants into their segment.
   static func patches(in file: CodeFile) -> [CodePatch] {
     let sections: [Range<Int>] = file.codeSections
     let candidates: [Int] = (sections.isEmpty ? file.code : sections).flatMap { code -> [Int] in
@@ -57,7 +60,8 @@ package enum Architecture {
     }
   }
 
-  /// The JVM takes the processor's features from the auxiliary vector and from `/proc`.
+  /// Whether a JVM sees the virtual processor; on arm64 it always does, since it reads the auxiliary vector and
+  /// `/proc`.
   static func hidesProcessor(fromJVM file: CodeFile) -> Bool { true }
 
   /// One entry of `/proc/cpuinfo`.
@@ -70,7 +74,7 @@ package enum Architecture {
   }
 }
 
-/// `epoll_event`.
+/// Linux's `epoll_event`, which has padding on arm64.
 package struct EpollEvent: BitwiseCopyable {
   package var mask: UInt32
   private var padding: UInt32 = 0

@@ -1,10 +1,10 @@
 #if os(Linux) && arch(arm64)
 /// The instruction of a breakpoint, and the code at which one may stand.
 package enum BreakpointCode {
-  /// What a breakpoint replaces.
+  /// The unit of machine code that a breakpoint replaces: one instruction.
   package typealias Unit = UInt32
 
-  /// `brk 0`.
+  /// The breakpoint instruction, `brk #0`.
   package static let trap: Unit = 0xd420_0000
   /// `TRAP_BRKPT`, which the SIGTRAP of a breakpoint has, and that of a step has not.
   package static let signalCode: Int32 = 1
@@ -18,7 +18,9 @@ package enum BreakpointCode {
     }
   }
 
-  /// False for `svc`, `brk`, `udf` and a `ProcessorQuery`, which the supervisor has to see.
+  /// Whether a breakpoint may stand at code that begins with `head`.
+  ///
+  /// It may not at `svc`, `brk`, `udf` or a `ProcessorQuery`, which the supervisor has to see.
   package static func canStep(over head: Int) -> Bool {
     guard let first = withUnsafeBytes(of: head, { Instruction($0) }) else { return false }
     return !first.entersKernel && first.word >> 24 != 0 && first.query == nil

@@ -33,7 +33,7 @@ package enum DebuggerRegisters {
   }
 }
 
-/// The debug registers of arm64 trap before an access, and are not used; gdb is told that it cannot have any.
+/// A stub for hardware watchpoints, of which gdb gets none on arm64, whose debug registers trap before an access.
 package struct Watchpoint: Equatable {
   package static let most: Int = 0
 

@@ -17,7 +17,7 @@ package struct Instruction {
 
   let word: Int
 
-  /// Nil if the bytes end before the instruction does.
+  /// Decodes the instruction at the start of some bytes; nil if they end before it does.
   package init?(_ code: some Collection<UInt8>) {
     guard code.count >= 4 else { return nil }
     word = Int(Array(code.prefix(4)).integer(UInt32.self))
@@ -33,14 +33,14 @@ package struct Instruction {
     (word << (64 - lowest - count)) >> (64 - count)
   }
 
-  /// The fields Rt, Rn and Rm.
+  /// The number of the register in the instruction's field Rt; `first` and `second` are Rn and Rm.
   var target: Int { bits(5, from: 0) }
   var first: Int { bits(5, from: 5) }
   var second: Int { bits(5, from: 16) }
 
   var systemRegister: SystemRegister? { SystemRegister(rawValue: word & 0xff_ffe0) }
 
-  /// What it asks if it is `mrs`, or was before a `CodePatch`.
+  /// What the instruction asks of the processor, if it is `mrs` or was that before a `CodePatch`.
   var query: ProcessorQuery? {
     guard [0, Int(Self.systemByte)].contains(word >> 24) else { return nil }
     return switch systemRegister {
@@ -52,19 +52,21 @@ package struct Instruction {
     }
   }
 
-  /// The same if a signal at it is the trap of the counter, or comes from a `CodePatch`.
+  /// What the instruction asks of the processor, if a signal at it is the trap of the time counter or comes from a
+  /// `CodePatch`.
   package func query(raising signal: Int32) -> ProcessorQuery? {
     (signal == SIGILL) == (word >> 24 == 0) ? query : nil
   }
 
   /// Whether it is `svc`, `brk` or another that raises an exception.
   package var entersKernel: Bool { word >> 24 == 0xd4 }
-  /// A single step leaves no trace that a program could read.
+  /// Whether the instruction would expose the flag of a single step to the program, which none does on arm64.
   package var movesFlags: Bool { false }
-  /// Whether it copies or sets memory by itself, as from Armv8.8 on.
+  /// Whether the instruction loops by itself over memory that it copies or sets, as some do from Armv8.8 on.
   package var countsDown: Bool { has(0x1900_0400, in: 0x3b20_0c00) }
 
-  /// What decides where it or a later instruction leads; it changes in a loop that counts toward a bound.
+  /// A summary of the values that the instruction compares or branches on, which changes in a loop that counts toward a
+  /// bound.
   package func condition(in registers: Registers) -> Int {
     let width: Int = word >> 31 == 1 ? -1 : 0xffff_ffff
     let value = { (number: Int) -> Int in registers.value(of: number) & width }

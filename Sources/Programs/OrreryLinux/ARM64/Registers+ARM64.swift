@@ -6,9 +6,9 @@ package import OrreryPlatform
 /// x0 is both a call's first argument and its result, and has whichever was assigned last.
 package struct Registers: BitwiseCopyable {
   private var values: InlineArray<31, Int> = InlineArray(repeating: 0)
-  /// `sp`.
+  /// The stack pointer, `sp`.
   package var stack: Int = 0
-  /// `pc`.
+  /// The address of the next instruction, `pc`.
   package private(set) var instruction: Int = 0
   private var state: Int = 0
   private var firstArgument: Int = 0
@@ -17,14 +17,15 @@ package struct Registers: BitwiseCopyable {
 
   /// The other sets that a copy of a thread needs, with their sizes: `NT_PRFPREG` and `NT_ARM_TLS`.
   package static let furtherSets: [(number: Int, size: Int)] = [(2, 528), (0x401, 8)]
-  /// Linux has decided on restarting a call before the stop at a signal.
+  /// Whether Linux decides on restarting a call after the stop at a signal; on arm64 it has decided before.
   package static let restartsAfterSignalStop: Bool = false
-  /// At the stop that ends a call, x7 tells the tracer so, and Linux then restores it.
+  /// Whether all registers can be written at the stop that ends a call; on arm64 Linux uses x7 there, and then restores
+  /// it.
   package static let areWholeAfterCall: Bool = false
   /// `NT_PRSTATUS` and `NT_ARM_SYSTEM_CALL`.
   private static let (generalSet, callSet): (Int, Int) = (1, 0x404)
   private static let generalSize: Int = 34 * 8
-  /// N, Z, C and V.
+  /// The bits of the condition flags N, Z, C and V in `pstate`.
   private static let statusMask: Int = 0xf000_0000
 
   package init() {}
@@ -53,7 +54,7 @@ package struct Registers: BitwiseCopyable {
 
   package func storeCall(in thread: pid_t) { store(in: thread) }
 
-  /// `user_fpsimd_state`, without its padding.
+  /// The floating-point and vector registers of a stopped thread: `user_fpsimd_state` without its padding.
   package static func floatingValues(of thread: pid_t) -> [UInt8] {
     var bytes: [UInt8] = Array(repeating: 0, count: furtherSets[0].size)
     bytes.withUnsafeMutableBytes {
@@ -70,19 +71,19 @@ package struct Registers: BitwiseCopyable {
 
   package var statusFlags: Int { state & Self.statusMask }
 
-  /// The record of the running goroutine, which all versions of Go keep in a register.
+  /// The address of the running goroutine's `g` struct, which all versions of Go keep in x28.
   package var goroutine: Int { values[28] }
   package var goroutineSlot: Pointer<Int> { .null }
-  /// A thread stops at `brk`, not behind it.
+  /// The address of the breakpoint that the thread has hit; on arm64 it stops at `brk`, not behind it.
   package var breakpointAddress: Int { instruction }
 
   /// x0 to x30, and the stack pointer.
   package var general: [Int] { values.indices.map { values[$0] } + [stack] }
 
-  /// Where a function returns to, at its first instruction.
+  /// The address to which a function returns, provided that the thread is at its first instruction.
   package func returnAddress(reading word: (Int) -> Int?) -> Int? { values[30] }
 
-  /// As an operand of an instruction, where 31 is the zero register.
+  /// The value of a register as an instruction's operand, where 31 is the zero register.
   func value(of number: Int) -> Int { number == 31 ? 0 : values[number] }
 
   mutating func set(_ number: Int, to value: Int) { if number != 31 { values[number] = value } }
@@ -97,7 +98,7 @@ package struct Registers: BitwiseCopyable {
     }
   }
 
-  /// Goes back before the `svc` instruction.
+  /// Moves the thread back before its `svc` instruction, so that it makes the call again.
   package mutating func repeatCall() {
     (values[0], values[8]) = (firstArgument, call)
     instruction -= 4
@@ -118,7 +119,7 @@ package struct Registers: BitwiseCopyable {
     finish(read, with: count)
   }
 
-  /// No flag is set after a success.
+  /// Emulates a successful read of `RNDR`, which clears all flags.
   package mutating func readRandom(_ bits: UInt64, by read: Instruction) {
     state &= ~Self.statusMask
     finish(read, with: Int(truncatingIfNeeded: bits))

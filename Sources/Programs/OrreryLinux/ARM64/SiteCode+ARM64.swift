@@ -3,9 +3,10 @@ extension SiteCode {
   /// A store-exclusive follows its load within so many instructions.
   private static let longestPair: Int = 16
 
-  /// Those that can be reached from the entry, so that constants between functions never get a breakpoint.
+  /// The calls and memory accesses of a function at which a thread may be preempted.
   ///
-  /// None lies within an exclusive pair, whose store would fail at every attempt.
+  /// Only instructions that can be reached from the entry count, so that constants between functions never get a
+  /// breakpoint. None lies within an exclusive pair, whose store would fail at every attempt.
   package static func all(in function: Range<Int>, of file: CodeFile) -> [(
     offset: Int, effect: Effect
   )] {
@@ -28,7 +29,8 @@ extension SiteCode {
     return found
   }
 
-  /// The slot through which an entry of the procedure linkage table jumps, counted like the offset of that entry.
+  /// The GOT slot through which the PLT stub at an offset jumps, as an offset in the same terms; nil if there is no
+  /// such stub.
   package static func slot(ofStubAt offset: Int, in file: CodeFile) -> Int? {
     let start: Int =
       offset + (Instruction(in: file, at: offset).word == VDSOCode.landingPad ? 4 : 0)
@@ -41,7 +43,7 @@ extension SiteCode {
     return start & ~0xfff + pages << 12 + 8 * load.bits(12, from: 10)
   }
 
-  /// The offset of the field that a function sets to one first, by `strb`.
+  /// The offset within its struct of the first one-byte flag that a function sets, by `strb`.
   package static func flagField(setBy function: Range<Int>, in file: CodeFile) -> Int? {
     all(in: function, of: file).lazy.map { Instruction(in: file, at: $0.offset) }
       .first { $0.has(0x3900_0000, in: 0xffc0_0000) && $0.target != 31 }?.bits(12, from: 10)
@@ -70,7 +72,8 @@ extension Instruction {
     return has(0x3600_0000, in: 0x7e00_0000) ? 4 * signedBits(14, from: 5) : nil
   }
 
-  /// Nil unless it is a call, or touches memory that another thread may see.
+  /// What the instruction does that matters to other threads; nil unless it is a call or touches memory that they may
+  /// see.
   fileprivate func effect(at offset: Int) -> SiteCode.Effect? {
     // `bl`.
     if has(0x9400_0000, in: 0xfc00_0000) { return .call(offset + 4 * signedBits(26, from: 0)) }

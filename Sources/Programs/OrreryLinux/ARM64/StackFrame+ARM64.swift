@@ -3,13 +3,13 @@
 package struct StackFrame {
   private static let (link, stack): (Int, Int) = (30, 31)
 
-  /// By DWARF's numbers.
+  /// The values of the registers, indexed by their DWARF numbers.
   private var values: [Int]
   private var next: Int
   /// Only the innermost function can have its return address still in the link register.
   private var isInnermost: Bool = true
 
-  /// That of a thread in a system call.
+  /// Creates the innermost frame of a thread that is in a system call.
   package init(_ registers: Registers) {
     (values, next) = (registers.general, registers.instruction)
   }
@@ -17,7 +17,9 @@ package struct StackFrame {
   /// An address within the calling instruction; the next one may belong to another line or function.
   package var address: Int { next &- 1 }
 
-  /// `offset` is that of `address` in the file; nil at the end of the stack, or of what the tables tell.
+  /// Unwinds to the caller's frame; nil at the end of the stack, or where the unwind tables end.
+  ///
+  /// `offset` is that of `address` in the file.
   package func caller(at offset: Int, in file: CodeFile, reading word: (Int) -> Int?) -> StackFrame?
   {
     guard let row = UnwindProgram(at: offset, in: file)?.row, values.indices.contains(row.base),

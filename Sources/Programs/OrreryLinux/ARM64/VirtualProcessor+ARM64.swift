@@ -9,13 +9,13 @@ package struct VirtualProcessor {
     "fp asimd evtstrm aes pmull sha1 sha2 crc32 atomics fphp asimdhp cpuid asimdrdm lrcpc dcpop asimddp"
   private static let usual: UInt32 = 0x11_9fff
 
-  /// `AT_HWCAP`.
+  /// The processor's features as the auxiliary vector has them in `AT_HWCAP`.
   package static let capabilities: UInt32 =
     usual & UInt32(truncatingIfNeeded: orrery_capabilities())
-  /// `AT_MINSIGSTKSZ`.
+  /// The least size of a signal stack, as the auxiliary vector has it in `AT_MINSIGSTKSZ`.
   package static let leastSignalStack: Int = 5_120
 
-  /// Linux shows programs the same registers on all processors.
+  /// Creates one of `count` processors; on arm64, Linux shows programs the same ID registers on all of them.
   package init(_ number: Int, among count: Int) {}
 
   func answer(to register: Instruction.SystemRegister?) -> Int {

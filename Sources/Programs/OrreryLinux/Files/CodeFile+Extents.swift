@@ -23,7 +23,7 @@ extension CodeFile {
     return extents
   }
 
-  /// The imported functions, each with its slot; that is counted from the code, as if it lay in the same segment.
+  /// The imported functions, each with its GOT slot as an offset, counted as if that lay in the segment of the code.
   package var imports: [Symbol] {
     let header = { (place: Int) -> Int in sectionTable.offset &+ 64 * place }
     guard let text = sectionAddress(named: ".text"),

@@ -28,11 +28,11 @@ private struct CompilationUnit {
 
   private typealias Entry = [Attribute: DWARFValue]
 
-  /// The form whose value stands in the abbreviation.
+  /// The value of `DW_FORM_implicit_const`, whose constant stands in the abbreviation and not in the entry.
   private static let implicitConstant: Int = 0x21
 
   private let file: CodeFile
-  /// References count from here.
+  /// A reader at the start of the unit, from which references to other entries count.
   private let start: DWARFReader
   private let version: Int
   private let rangeLists: DWARFReader
@@ -65,7 +65,7 @@ private struct CompilationUnit {
     addresses.take(root[.addressesBase]?.number ?? 0)
   }
 
-  /// Each function with the place of its call, the outermost first.
+  /// The inlined functions that cover an address, each with the source line of its call, the outermost first.
   func inlinedCalls(at address: Int) -> [CodeFile.SourceFrame] {
     guard covers(address, root) else { return [] }
     var lines: DWARFReader = file.reader(of: ".debug_line").skipping(
@@ -92,7 +92,7 @@ private struct CompilationUnit {
     return entry
   }
 
-  /// Empty if it stands in another unit, as after link-time optimisation.
+  /// The name of an inlined function; empty if that stands in another unit, as after link-time optimisation.
   private func name(of call: Entry) -> String {
     var (strings, current): (DWARFStrings, Entry) = (DWARFStrings(of: file), call)
     strings.offsets.take(root[.stringsBase]?.number ?? 0)

@@ -10,7 +10,7 @@ extension CodeFile {
     return nil
   }
 
-  /// Empty if the section is absent.
+  /// A reader of the section with a name, which is empty if the file has none.
   func reader(of name: String) -> DWARFReader { DWARFReader(bytes, section(named: name) ?? 0..<0) }
 }
 
@@ -34,7 +34,7 @@ struct LineTable {
   private let instructionSize: Int
   private let lineBase: Int
   private let lineRange: Int
-  /// Of the standard opcodes, which begin at 1.
+  /// The number of operands of each standard opcode, beginning with opcode 1.
   private let operandCounts: [Int]
   private var paths: DWARFReader
   private var program: DWARFReader
@@ -79,7 +79,7 @@ struct LineTable {
     return nil
   }
 
-  /// Returns whether the opcode completes a row.
+  /// Executes one opcode of the line number program, and returns whether that completes a row.
   private func run(_ opcode: Int, _ code: inout DWARFReader, _ row: inout Row) -> Bool {
     let special: Int = opcode - operandCounts.count - 1
     guard special < 0 else {

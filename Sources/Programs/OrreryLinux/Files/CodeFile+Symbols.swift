@@ -27,7 +27,7 @@ extension CodeFile {
     !occurrences(of: Array("FIPS integrity test".utf8), in: bytes.indices).isEmpty
   }
 
-  /// Where a distribution's debug package puts its symbols.
+  /// The path at which a distribution's debug package puts this file's symbols; nil without a build ID.
   package var debugPath: String? {
     guard let note = sectionAddress(named: ".note.gnu.build-id").flatMap(offset) else { return nil }
     let digits: [Substring] = (0..<min(64, number(UInt32.self, at: note + 4))).map {
@@ -68,7 +68,7 @@ extension CodeFile {
       .first { text(at: names &+ number(UInt32.self, at: $0)) == name }
   }
 
-  /// A debug file has the symbols of another file's code.
+  /// The functions in this file's symbol tables, with their offsets in `code`, which differs if this is a debug file.
   package func symbols(placedIn code: CodeFile) -> [Symbol] {
     mapSymbols { entry, name in
       guard number(UInt8.self, at: entry + 4) & 15 == 2,
@@ -78,7 +78,7 @@ extension CodeFile {
     }
   }
 
-  /// All names of the function or variable around an address, and how far into it that lies.
+  /// All names of the function or variable that contains an address, each with the address's offset in it.
   package func names(around address: Int) -> [(name: String, distance: Int)] {
     mapSymbols { entry, name in
       let distance: Int = address &- number(Int.self, at: entry + 8)
@@ -89,7 +89,8 @@ extension CodeFile {
     }
   }
 
-  /// `read` gets the offsets of each defined symbol and of its name.
+  /// Collects what `read` returns for each defined symbol, given the file offsets of the symbol's entry and of its
+  /// name.
   private func mapSymbols<Value>(_ read: (Int, Int) -> Value?) -> [Value] {
     let header = { (place: Int) -> Int in sectionTable.offset &+ 64 * place }
     let tables: [Int] = (0..<sectionTable.count).map(header).filter {

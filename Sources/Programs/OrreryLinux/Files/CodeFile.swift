@@ -64,7 +64,7 @@ package import OrreryPlatform
   /// The offset of the function around an offset; nil if the index of the unwind tables does not have one.
   func function(around offset: Int) -> Int? { unwindRecord(around: offset)?.function }
 
-  /// The offsets of that function and of its record in `.eh_frame`.
+  /// The file offsets of the function that contains an offset, and of its record in `.eh_frame`.
   func unwindRecord(around offset: Int) -> (function: Int, record: Int)? {
     // Linkers write the index in one encoding: pairs of 32-bit distances from its start.
     guard let index = segments.first(where: { $0.kind == Self.unwindIndex }),
@@ -98,7 +98,7 @@ package import OrreryPlatform
     .map { $0.offsets.lowerBound + (address &- $0.address) }
   }
 
-  /// Zero outside the file.
+  /// Reads an integer at an offset of the file; zero if that lies outside it.
   @inlinable package func number<Value: FixedWidthInteger & BitwiseCopyable>(
     _ type: Value.Type, at offset: Int
   )

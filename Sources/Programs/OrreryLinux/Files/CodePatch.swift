@@ -10,7 +10,7 @@ package struct CodePatch: Sendable {
   package let original: UInt8
   package let replacement: UInt8
 
-  /// Those for each `ProcessorQuery` that the processor cannot trap.
+  /// The patches that a file's code needs: one for each `ProcessorQuery` that the processor cannot trap.
   package static func all(in file: Descriptor) -> [CodePatch] {
     let identity: FileIdentity = FileIdentity(file.status)
     if let patches = known.withLock({ $0[identity] }) { return patches }
@@ -25,9 +25,9 @@ package struct CodePatch: Sendable {
 
 /// What an instruction asks of the processor that the supervisor has to answer.
 package enum ProcessorQuery {
-  /// The counter of time, as `rdtsc` reads it.
+  /// The time stamp counter, as `rdtsc` reads it.
   case counter
-  /// The model and its features.
+  /// The processor's model and features, as `cpuid` reads them.
   case identity
   case random
 }

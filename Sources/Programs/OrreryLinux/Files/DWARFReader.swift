@@ -51,7 +51,7 @@ struct DWARFReader {
     return rest
   }
 
-  /// A number in the table that begins here.
+  /// Reads the element at an index of the table of `size`-byte numbers that begins at the reader's position.
   func element(_ index: Int, size: Int) -> Int {
     var rest: DWARFReader = skipping(index &* size)
     return rest.fixed(size)
@@ -82,7 +82,7 @@ struct DWARFReader {
 
 struct DWARFValue {
   let form: Int
-  /// For a string or a block in place, its offset in the file.
+  /// The value, or for an inline string or block its offset in the file.
   let number: Int
 }
 

@@ -13,7 +13,7 @@ extension Descriptor {
     return number < 0 ? nil : Descriptor(owning: number)
   }
 
-  /// Its path for the process that opened it.
+  /// The path of the open file, as `/proc/self/fd` shows it.
   package var path: String? { FileTree.link(at: "/proc/self/fd/\(number)") }
 
   /// The path of an entry, if this is a directory.

@@ -1,7 +1,7 @@
 #if os(Linux)
 package import OrreryPlatform
 
-/// A file with its present contents, through whichever mount.
+/// Identifies a file together with its present contents, by inode, size and ctime, whichever mount it is seen through.
 package struct FileIdentity: Hashable {
   private let numbers: [Int]
 

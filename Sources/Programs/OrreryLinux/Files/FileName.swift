@@ -7,7 +7,9 @@ import OrreryPlatform
 package enum FileName {
   private static let base: UInt32 = 0x10_ff00
 
-  /// Every path of a system call comes this way, and another module could not specialise the generic one.
+  /// Converts a path's bytes to a string.
+  ///
+  /// This overload exists for speed, since another module could not specialise the generic one.
   package static func text(of bytes: [UInt8]) -> String { text(of: bytes[...]) }
 
   package static func text(of bytes: some Collection<UInt8>) -> String {

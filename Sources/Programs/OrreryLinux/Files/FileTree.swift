@@ -1,6 +1,6 @@
 package import OrreryPlatform
 
-/// Trees of real files.
+/// Reads, copies and removes trees of real files.
 package enum FileTree {
   /// The entries of a directory, sorted; none if it cannot be read.
   package static func names(in folder: String) -> [String] { FileName.all(in: folder) }
@@ -63,7 +63,8 @@ extension FileTree {
     }
   }
 
-  /// Makes a directory that we can change, with the mode of another; true also if the name exists.
+  /// Creates a directory that its owner can change, otherwise with the mode of `other`; returns true also if the name
+  /// exists.
   @discardableResult
   package static func makeFolder(_ path: String, like other: stat? = nil) -> Bool {
     let mode: mode_t = (other?.st_mode ?? 0o755) & 0o1777 | 0o700
@@ -72,7 +73,8 @@ extension FileTree {
     return mkdir(made, 0o700) == 0 ? chmod(made, mode) == 0 : errno == EEXIST
   }
 
-  /// Copies files, directories and symbolic links, with their modes and holes, but no entry with some names.
+  /// Copies a tree of files, directories and symbolic links with their modes and holes, leaving out the entries with
+  /// some names.
   @discardableResult
   package static func copy(_ source: String, to target: String, without names: [String] = [])
     -> Bool
@@ -152,7 +154,7 @@ package struct Inode: Hashable {
 }
 
 extension Dictionary where Key == Inode {
-  /// Follows files to new inodes; an entry of a file that is gone yields to one that has moved to its inode.
+  /// Moves the entries to the new inodes of their files, replacing any stale entry that had such an inode.
   package mutating func follow(_ moves: [Inode: Inode]) {
     let old: Self = self
     self = old.filter { moves[$0.key] == nil }

@@ -2,15 +2,15 @@ import OrreryPlatform
 
 /// Where the symbolic links of the machine lead.
 package enum MachineLinks {
-  /// As many as Linux follows in one path.
+  /// The most symbolic links that are followed in one path, as in Linux.
   private static let mostLinks: Int = 40
 
   /// An absolute path without links; what does not exist stays as it is written.
   package static func resolved(_ path: String) -> String { walk(path).end }
 
-  /// The links on the way along an absolute path, and where it ends.
+  /// Resolves an absolute path, and returns the symbolic links on the way and the final path.
   ///
-  /// Those of the kernel's own folders are not followed, since they mean something else to a node.
+  /// Links below `/proc` are not followed, since they mean something else to a node.
   package static func walk(_ path: String) -> (links: [String], end: String) {
     var (links, done): ([String], [Substring]) = ([], [])
     var rest: [Substring] = path.split(separator: "/").reversed()

@@ -18,7 +18,8 @@ package enum MachinePath {
 
   package static func isFolder(_ path: String) -> Bool { access(path + "/.", F_OK) == 0 }
 
-  /// Keeps symbolic links: a virtual environment's Python finds its packages by the name that it was given.
+  /// Makes a path absolute without resolving symbolic links, since a virtual environment's Python finds its packages by
+  /// the name that it was given.
   package static func absolute(_ path: String) -> String {
     guard !path.hasPrefix("/"), let directory = getcwd(nil, 0) else { return path }
     defer { free(directory) }
@@ -27,7 +28,7 @@ package enum MachinePath {
 }
 
 extension String {
-  /// Whether it is the path of a folder, or of something below that.
+  /// Whether this path is `folder` itself or lies below it.
   package func isPath(within folder: String) -> Bool {
     utf8.starts(with: folder.utf8)
       && (utf8.dropFirst(folder.utf8.count).first ?? UInt8(ascii: "/")) == UInt8(ascii: "/")

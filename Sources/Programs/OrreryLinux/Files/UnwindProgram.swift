@@ -2,9 +2,9 @@
 /// Runs the `DW_CFA` instructions of a function up to an offset.
 struct UnwindProgram {
   struct Row {
-    /// The top of the frame is at a distance from a register.
+    /// The canonical frame address, as the number of a register and a distance from its value.
     var (base, distance): (Int, Int) = (-1, 0)
-    /// Where the caller's registers lie, from that top.
+    /// For each saved register of the caller, its distance from the canonical frame address.
     var saved: [Int: Int] = [:]
   }
 
@@ -38,7 +38,7 @@ struct UnwindProgram {
     while !own.isEmpty, location <= offset { guard step(&own) else { return nil } }
   }
 
-  /// False for an unknown instruction.
+  /// Executes the next `DW_CFA` instruction; returns false if it is unknown.
   private mutating func step(_ code: inout DWARFReader) -> Bool {
     let opcode: Int = code.byte()
     switch opcode {
@@ -64,7 +64,8 @@ struct UnwindProgram {
 }
 
 extension CodeFile {
-  /// Searches all of `.eh_frame`, since GCC gives a static program no index.
+  /// Finds the function that contains an offset by searching all of `.eh_frame`, since GCC gives a static program no
+  /// index.
   fileprivate func unindexedRecord(around offset: Int) -> (function: Int, record: Int)? {
     var records: DWARFReader = reader(of: ".eh_frame")
     guard let wanted = address(of: offset), let first = address(of: records.next) else {

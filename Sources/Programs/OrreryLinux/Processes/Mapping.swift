@@ -4,13 +4,13 @@ package import OrreryPlatform
 /// A line of `/proc/PID/maps`.
 package struct Mapping {
   package var addresses: Range<Int>
-  /// Such as `rw-p`.
+  /// The permissions as the kernel prints them, such as `rw-p`.
   package var permissions: String
-  /// Where it begins in its file.
+  /// The offset in the mapped file at which the mapping begins.
   package let offset: Int
   package let device: String
   package let inode: ino_t
-  /// Empty for anonymous memory.
+  /// The path of the mapped file, or a name such as `[stack]`; empty for anonymous memory.
   package var path: String
   /// The bytes of its anonymous pages that have been written to; only `smaps` tells.
   package var touched: Int = 0
@@ -20,14 +20,16 @@ package struct Mapping {
   package var isExecutable: Bool { permissions.contains("x") }
   package var isShared: Bool { permissions.hasSuffix("s") }
 
-  /// Nil for any other line, and for the page of `vsyscall`, which lies beyond the addresses of a process.
+  /// Parses a line of `maps`; nil for any other line, and for the page of `vsyscall`, which lies beyond a process's
+  /// addresses.
   package init?(_ line: [UInt8], onlyShared: Bool) {
     let parsed: Mapping? = line.withUnsafeBufferPointer { Mapping($0, onlyShared: onlyShared) }
     guard let parsed else { return nil }
     self = parsed
   }
 
-  /// A server with hundreds of mappings may read its `stat` every second, so a line is neither copied nor split.
+  /// Parses a line of `maps` without copying or splitting it, since a server with hundreds of mappings may read its
+  /// `stat` every second.
   package init?(_ line: UnsafeBufferPointer<UInt8>, onlyShared: Bool) {
     guard let start = line.baseAddress else { return nil }
     var fields = Fields(place: start, end: start + line.count)
@@ -77,7 +79,7 @@ private struct Fields {
     return String(decoding: UnsafeBufferPointer(start: place, count: count), as: UTF8.self)
   }
 
-  /// What follows the padding.
+  /// Reads the rest of the line, after the spaces that pad it.
   mutating func rest() -> String {
     while place != end, place.pointee == 32 { place += 1 }
     return String(decoding: UnsafeBufferPointer(start: place, count: end - place), as: UTF8.self)

@@ -10,11 +10,12 @@ package enum Orphans {
   private static let setSubreaper: Int = 36
   /// `PF_EXITING` and `PF_SIGNALED`.
   private static let dyingFlags: UInt64 = 0x404
-  /// A killed process may be stuck in the kernel.
+  /// How long to wait for dying children, since a killed process may be stuck in the kernel.
   private static let patience: Duration = .seconds(10)
   private static let isAdopting: Atomic<Bool> = Atomic(false)
 
-  /// Makes them children of this process, unless the kernel has no list of children by which to find them.
+  /// Makes this process the subreaper of its descendants, unless the kernel has no list of children by which to find
+  /// them.
   package static func adopt() {
     guard access("/proc/thread-self/children", R_OK) == 0 else { return }
     isAdopting.store(RealCall.control(setSubreaper, 1) == 0, ordering: .relaxed)
@@ -45,12 +46,12 @@ package enum Orphans {
       .compactMap { pid_t(String(decoding: $0, as: UTF8.self)) }
   }
 
-  /// A wait for a tracee of this process would take a report from its tracer.
+  /// Whether a process is traced, in which case waiting for it would take a report from its tracer.
   private static func isTraced(_ process: pid_t) -> Bool {
     !ProcessFile("status", of: process).lines.contains(Array("TracerPid:\t0".utf8))
   }
 
-  /// Whether it has a pending SIGKILL, is exiting, or is a zombie.
+  /// Whether a process has a pending SIGKILL, is exiting, or is a zombie.
   private static func isDying(_ process: pid_t) -> Bool {
     let pending: [UInt64] = ProcessFile("status", of: process).signalSets(["SigPnd", "ShdPnd"])
     return pending.contains { $0 >> (SIGKILL - 1) & 1 != 0 }

@@ -16,7 +16,7 @@ package struct ProcessFile {
     descriptor = Descriptor.open("/proc/\(name)", flags: O_RDONLY)
   }
 
-  /// Its first page.
+  /// The first 4,096 bytes of the file, as text.
   package var text: String {
     guard let descriptor else { return "" }
     return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 4_096) { buffer in
@@ -25,7 +25,7 @@ package struct ProcessFile {
     }
   }
 
-  /// All of it, however long.
+  /// The whole contents of the file, however long.
   package var bytes: [UInt8] {
     var all: [UInt8] = []
     while let part = descriptor?.bytes(at: all.count, count: 1 << 14), !part.isEmpty { all += part }
@@ -34,7 +34,7 @@ package struct ProcessFile {
 
   package var lines: [[UInt8]] { bytes.split(separator: UInt8(ascii: "\n")).map(Array.init) }
 
-  /// If this is `maps` or `smaps`.
+  /// Parses the file, which must be `maps` or `smaps`, into its mappings.
   package func mappings(onlyShared: Bool) -> [Mapping] {
     Self.mappings(in: bytes, onlyShared: onlyShared)
   }

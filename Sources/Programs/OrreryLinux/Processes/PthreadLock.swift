@@ -3,13 +3,16 @@
 package struct PthreadLock {
   package let address: Int
   package let isMutex: Bool
-  /// A real thread ID; nil for readers, whom glibc only counts.
+  /// The real ID of the thread that holds the lock; nil if readers do, whom glibc only counts.
   package let owner: Int32?
 
-  /// Whether a thread that waits for a lock may expect a value; a robust mutex has its highest bit set.
+  /// Whether a futex wait that expects this value could be a wait for a glibc lock; a robust mutex has its highest bit
+  /// set.
   package static func mayAwait(_ value: Int32) -> Bool { value == 2 || value == 3 || value < 0 }
 
-  /// `fields` reads seven words; only rwlocks wait with `FUTEX_WAIT_BITSET`.
+  /// Recognizes the lock around a futex word, if there is one; `fields` reads seven 32-bit words at an address.
+  ///
+  /// Only rwlocks wait with `FUTEX_WAIT_BITSET`.
   package init?(around word: Int, usesBitset: Bool, fields: (Int) -> [Int32]?) {
     isMutex = !usesBitset
     if isMutex {

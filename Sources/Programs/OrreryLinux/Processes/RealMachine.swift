@@ -14,7 +14,7 @@ package struct RealMachine: Equatable, Sendable {
   private struct Level {
     let architecture: String
     let name: String
-    /// The key of `cpuinfo` that lists features, and their names there.
+    /// The key of the line in `/proc/cpuinfo` that lists the processor's features.
     let key: String
     let usual: String
     let further: String
@@ -35,7 +35,7 @@ package struct RealMachine: Equatable, Sendable {
   /// The name of the features that the virtual processor has.
   package static var usualLevel: String { level.name }
 
-  /// As in `uname -m` on Linux.
+  /// The processor's architecture, as `uname -m` names it on Linux.
   package let architecture: String
   /// The release of Linux; empty on other systems.
   package let kernel: String
@@ -44,7 +44,7 @@ package struct RealMachine: Equatable, Sendable {
   /// The processor's features that can change a run, sorted.
   package let features: [String]
 
-  /// What it lacks of the `usualLevel`.
+  /// The features of the `usualLevel` that this machine's processor lacks.
   package var missingFeatures: [String] {
     Self.level.usual.split(separator: " ").map(String.init).filter { !features.contains($0) }
   }
@@ -55,7 +55,8 @@ package struct RealMachine: Equatable, Sendable {
     return architecture != "aarch64" || !version.lexicographicallyPrecedes([6, 12])
   }
 
-  /// Whether the JVM that a `java` starts may see the real processor; so may any that cannot be found.
+  /// Whether the JVM that the `java` at a path starts may see the real processor; true also if that JVM cannot be
+  /// found.
   package static func isVisible(toJava path: String) -> Bool {
     #if os(Linux)
     guard let program = realpath(path, nil) else { return true }

@@ -22,7 +22,8 @@ package enum UserEnvironment {
   private static let overridden: [String] = [
     "SWIFT_BACKTRACE", "SWIFT_DETERMINISTIC_HASHING", "FORCE_COLOR", "COLUMNS",
   ]
-  /// Before one of those names, it names a variable with the user's whole entry, or with nothing.
+  /// The prefix of the variables that keep the user's own entry for each overridden name, or an empty text if there was
+  /// none.
   private static let keptPrefix: String = "ORRERY_USER_"
 
   /// Keeps the user's values of what Orrery overrides, for all its processes; call first in each.

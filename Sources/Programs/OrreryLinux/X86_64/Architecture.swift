@@ -10,13 +10,13 @@ package enum Architecture {
   package static let name: String = "x86_64"
   /// What OCI images call it.
   package static let imageName: String = "amd64"
-  /// `AUDIT_ARCH_X86_64`, by which a seccomp filter tells whose numbers a call uses.
+  /// `AUDIT_ARCH_X86_64`, by which a seccomp filter checks that a call uses this architecture's numbers.
   package static let auditIdentifier: UInt32 = 0xc000_003e
   /// `O_DIRECT`.
   package static let directFlag: Int32 = 0x4000
   /// The kernel's `O_LARGEFILE`.
   package static let largeFileFlag: Int32 = 0x8000
-  /// `MAP_32BIT`.
+  /// The `mmap` flag `MAP_32BIT`, which asks for an address in the first 2 GiB.
   package static let lowMappingFlag: Int32 = 0x40
   /// The bytes of `syscall`.
   package static let callInstruction: Int = 0x050f
@@ -31,7 +31,8 @@ package enum Architecture {
   package static let userAddresses: Range<Int> = 0x1_0000..<0x7fff_ffff_f000
   /// Linux maps downwards from here if randomisation is off.
   package static let mappingBase: Int = 0x7fff_f7ff_f000
-  /// With randomisation, mappings may lie `addressSpread` below the first, and a program as far above the second.
+  /// The addresses below which large mappings, and above which a program, are placed at a seeded distance of up to
+  /// `addressSpread`.
   package static let (largeMappingBase, programBase): (Int, Int) = (
     0x7f80_0000_0000, 0x5600_0000_0000
   )

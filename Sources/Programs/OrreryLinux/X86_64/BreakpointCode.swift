@@ -1,10 +1,10 @@
 #if os(Linux) && !arch(arm64)
 /// The instruction of a breakpoint, and the code at which one may stand.
 package enum BreakpointCode {
-  /// What a breakpoint replaces.
+  /// The unit of machine code that a breakpoint replaces: one byte.
   package typealias Unit = UInt8
 
-  /// `int3`.
+  /// The breakpoint instruction, `int3`.
   package static let trap: Unit = 0xcc
   /// `SI_KERNEL`, which the SIGTRAP of a breakpoint has, and that of a step or a watchpoint has not.
   package static let signalCode: Int32 = 0x80
@@ -38,7 +38,9 @@ package enum BreakpointCode {
     }
   }
 
-  /// False for a trap, `syscall`, `rdtsc` or `rdtscp`, which the supervisor has to see, and for `pushf` or `popf`.
+  /// Whether a breakpoint may stand at code that begins with `head`.
+  ///
+  /// It may not at a trap, `syscall`, `rdtsc` or `rdtscp`, which the supervisor has to see, nor at `pushf` or `popf`.
   package static func canStep(over head: Int) -> Bool {
     !unsteppableOpcodes.contains(head & 0xff) && !unsteppableLongOpcodes.contains(head & 0xffff)
   }

@@ -4,12 +4,14 @@
 /// It becomes `rsm`, which has the same length and is invalid outside the firmware.
 enum CPUIDInstructions {
   static let (original, replacement): (UInt8, UInt8) = (0xa2, 0xaa)
-  /// Decoding from any byte finds the boundaries of instructions within this distance.
+  /// How many bytes before a candidate decoding begins; from any byte, it finds the boundaries of instructions within
+  /// this distance.
   private static let runUp: Int = 96
 
-  /// The opcode's bytes also occur inside other instructions and in tables, so the code is decoded up to them.
+  /// Finds each `cpuid` in a range of a file's code, and returns the patches that replace it.
   ///
-  /// Outside a known function, code is told from a table by an instruction that selects the leaf.
+  /// The opcode's bytes also occur inside other instructions and in tables, so the code is decoded up to them. Outside
+  /// a known function, code is told from a table by an instruction that selects the leaf.
   static func patches(in file: CodeFile, within code: Range<Int>) -> [CodePatch] {
     var sites: [Int] = []
     for site in file.occurrences(of: [0x0f, original], in: code) {
@@ -44,7 +46,7 @@ enum CPUIDInstructions {
     case 0xb8: operands & 0x3fff_ff00 == 0  // mov eax, LEAF
     case 0x31: operands & 0xff == 0xc0  // xor eax, eax
     case 0x89: operands & 0xc7 == 0xc0  // mov eax, r32
-    case 0x8b: operands & 0xffff == 0x2444 || operands & 0xff == 0x45  // mov eax, [rsp + N] or [rbp + N]
+    case 0x8b: operands & 0xffff == 0x2444 || operands & 0xff == 0x45  // mov eax, [rsp or rbp]
     default: false
     }
   }

@@ -1,6 +1,6 @@
 #if os(Linux) && !arch(arm64)
 extension CallNumbers {
-  /// Whether it has the calls that `openat`, `ppoll` and their kin have replaced.
+  /// Whether this architecture has the older calls, such as `open` and `poll`, that `openat` and `ppoll` have replaced.
   package static let hasOldCalls: Bool = true
 
   static let own: String = """

@@ -87,14 +87,14 @@ package struct Watchpoint: Equatable {
   package static let most: Int = 4
   /// `PTRACE_PEEKUSER` and `PTRACE_POKEUSER`.
   private static let (peek, poke): (Int, Int) = (3, 6)
-  /// Where `struct user` has the registers of addresses, of the status and of control.
+  /// The offsets in `struct user` of the debug registers for addresses, for the status and for control.
   private static let (addresses, status, control): (Int, Int, Int) = (848, 896, 904)
 
   package let address: Int
   private let size: Int
   private let seesReads: Bool
 
-  /// Those that cover a range; each must be aligned to its size.
+  /// Splits a range of addresses into watchpoints, each of which must be aligned to its size.
   package static func covering(_ range: Range<Int>, seesReads: Bool) -> [Watchpoint] {
     var (all, next): ([Watchpoint], Int) = ([], range.lowerBound)
     while let size = [8, 4, 2, 1].first(where: { next % $0 == 0 && next + $0 <= range.upperBound })
@@ -105,7 +105,7 @@ package struct Watchpoint: Equatable {
     return all
   }
 
-  /// Sets some in a stopped thread that has none; false if the machine refuses.
+  /// Sets watchpoints in a stopped thread that has none; returns false if the machine refuses.
   @discardableResult
   package static func arm(_ all: [Watchpoint], in thread: pid_t) -> Bool {
     var bits: Int = 0
@@ -121,7 +121,7 @@ package struct Watchpoint: Equatable {
     return RealCall.ptrace(poke, Int(thread), control, bits) == 0
   }
 
-  /// Takes them away again; returns one that has trapped.
+  /// Removes the watchpoints from a stopped thread, and returns one that has trapped, if any.
   @discardableResult
   package static func disarm(_ all: [Watchpoint], in thread: pid_t) -> Watchpoint? {
     var bits: Int = 0

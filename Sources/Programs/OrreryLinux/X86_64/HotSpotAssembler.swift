@@ -9,7 +9,7 @@ enum HotSpotAssembler {
   /// The opcode of `ret`, at which the search ends.
   private static let returnOpcode: UInt8 = 0xc3
 
-  /// None for another file, or for a JVM without its symbol table.
+  /// The patches for HotSpot's emitter of `cpuid`; none for another file, or for a JVM without its symbol table.
   static func patches(in file: CodeFile) -> [CodePatch] {
     guard let start = file.function(named: emitter) else { return [] }
     var next: Int = start
@@ -26,7 +26,7 @@ enum HotSpotAssembler {
     return []
   }
 
-  /// The bytes that take the place of an instruction, if it supplies the opcode.
+  /// The replacement for an instruction of the emitter, if that is the one which supplies the opcode of `cpuid`.
   private static func rewrite(_ instruction: Instruction, at range: Range<Int>, in file: CodeFile)
     -> [UInt8]?
   {
@@ -44,7 +44,8 @@ enum HotSpotAssembler {
         let constant = file.offset(of: end &+ distance),
         file.number(UInt16.self, at: constant) == Int(original) << 8 | 0x0f
       else { return nil }
-      let move: [UInt8] = [0xb8 | instruction.opcodeExtension, 0x0f, replacement, 0, 0]  // mov r32, the new opcode
+      // mov r32, with the two bytes of the replacement as its operand
+      let move: [UInt8] = [0xb8 | instruction.opcodeExtension, 0x0f, replacement, 0, 0]
       let padding: [UInt8] = [0x66, 0x90]  // nop, in two bytes
       return move + padding
     default: return nil

@@ -17,7 +17,7 @@ package struct Instruction {
   private(set) var length: Int = 0
   private(set) var table: Table = .plain
   private(set) var opcode: UInt8 = 0
-  /// How many bytes come before the opcode's last.
+  /// The offset of the opcode's last byte within the instruction.
   private(set) var opcodeOffset: Int = 0
   private(set) var modRM: UInt8?
   /// The register that its memory operand is relative to, if any.
@@ -26,7 +26,7 @@ package struct Instruction {
   private var rex: UInt8 = 0
   private var isVector: Bool = false
 
-  /// Nil if the bytes end before the instruction does.
+  /// Decodes the instruction at the start of some bytes; nil if they end before it does.
   package init?(_ code: some Collection<UInt8>) {
     let count: Int = min(code.count, Self.greatestLength)
     // The padding lets a truncated instruction be read to its end.
@@ -38,7 +38,8 @@ package struct Instruction {
     guard length <= count else { return nil }
   }
 
-  /// What it asks, if a signal at it is the trap of `rdtsc` or `rdtscp`, or comes from a `CodePatch`.
+  /// What the instruction asks of the processor, if a signal at it is the trap of `rdtsc` or `rdtscp`, or comes from a
+  /// `CodePatch`.
   package func query(raising signal: Int32) -> ProcessorQuery? {
     let isBare: Bool = table == .escaped && opcodeOffset == 1
     guard signal == SIGILL else {
@@ -48,12 +49,12 @@ package struct Instruction {
     return isShapedLikeRandom(withOpcode: RandomInstructions.replacement) ? .random : nil
   }
 
-  /// What decides where it leads.
+  /// The status flags if the instruction depends on them, and otherwise zero.
   ///
   /// A loop that counts toward a bound changes the parity flag from lap to lap.
   package func condition(in registers: Registers) -> Int { readsFlags ? registers.statusFlags : 0 }
 
-  /// Single steps can cross every instruction.
+  /// Always nil, since x86-64 has no load-linked and store-conditional pairs, which single steps could not cross.
   package func exclusiveAccess(with registers: Registers) -> ExclusiveAccess? { nil }
 
   /// The size of its register operand, in bytes.

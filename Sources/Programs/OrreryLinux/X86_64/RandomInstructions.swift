@@ -13,10 +13,11 @@ enum RandomInstructions {
       .map { CodePatch(offset: $0, original: original, replacement: replacement) }
   }
 
-  /// The bytes of the opcode also occur inside other instructions and in tables, so the code is decoded up to them.
+  /// Whether the opcode byte at an offset really belongs to an `rdrand` or `rdseed`.
   ///
-  /// Without the start of a function, decoding from some way before finds the boundaries by itself; a table is
-  /// then told from code by the test of the carry flag that follows.
+  /// The bytes of the opcode also occur inside other instructions and in tables, so the code is decoded up to them.
+  /// Without the start of a function, decoding from some way before finds the boundaries by itself; a table is then
+  /// told from code by the test of the carry flag that follows.
   private static func isSite(_ site: Int, in file: CodeFile, within code: Range<Int>) -> Bool {
     guard site + 1 < code.upperBound, file.bytes[site + 1] >= 0xf0 else { return false }
     let function: Int? = file.function(around: site)

@@ -1,21 +1,21 @@
 #if os(Linux) && !arch(arm64)
 package import OrreryPlatform
 
-/// `user_regs_struct`.
+/// The general registers of a thread, with the layout of Linux's `user_regs_struct`.
 package struct Registers: BitwiseCopyable {
   private var (r15, r14, r13, r12, rbp, rbx, r11, r10): (Int, Int, Int, Int, Int, Int, Int, Int) = (
     0, 0, 0, 0, 0, 0, 0, 0
   )
   private var (r9, r8): (Int, Int) = (0, 0)
-  /// `rax`.
+  /// The result of a system call, `rax`.
   package var result: Int = 0
   private var (rcx, rdx, rsi, rdi): (Int, Int, Int, Int) = (0, 0, 0, 0)
   /// `orig_rax`, the number of the system call; the kernel skips it if that is -1.
   package var call: Int = 0
-  /// `rip`.
+  /// The address of the next instruction, `rip`.
   package private(set) var instruction: Int = 0
   private var (codeSegment, flags): (Int, Int) = (0, 0)
-  /// `rsp`.
+  /// The stack pointer, `rsp`.
   package var stack: Int = 0
   private var segments: InlineArray<7, Int> = InlineArray(repeating: 0)
 
@@ -23,9 +23,9 @@ package struct Registers: BitwiseCopyable {
   package static let furtherSets: [(number: Int, size: Int)] = [(0x202, 16 << 10)]
   /// Whether Linux decides on restarting a call after the stop at a signal.
   package static let restartsAfterSignalStop: Bool = true
-  /// Whether all of them can be written at the stop that ends a call.
+  /// Whether all registers can be written at the stop that ends a call.
   package static let areWholeAfterCall: Bool = true
-  /// The bytes up to and with `call`.
+  /// The size of the struct's first fields, up to and including `call`.
   private static let sizeOfCall: Int = 16 * 8
   /// `user_fpregs_struct`, and its x87 and SSE registers without the addresses of the last x87 instruction.
   static let floatingSet: (size: Int, values: Range<Int>) = (512, 32..<416)
@@ -62,14 +62,15 @@ package struct Registers: BitwiseCopyable {
     return Array(state[floatingSet.values])
   }
 
-  /// Where a function returns to, at its first instruction.
+  /// The address to which a function returns, provided that the thread is at its first instruction.
   package func returnAddress(reading word: (Int) -> Int?) -> Int? { word(stack) }
 
   package var statusFlags: Int { flags & Self.statusMask }
 
-  /// The record of the running goroutine, since Go 1.17.
+  /// The address of the running goroutine's `g` struct, which Go keeps in r14 since version 1.17.
   package var goroutine: Int { r14 }
-  /// The thread-local variable in which all versions of Go keep that record, below `fs_base`.
+  /// The thread-local variable, just below `fs_base`, in which all versions of Go keep the address of the running
+  /// goroutine.
   package var goroutineSlot: Pointer<Int> { Pointer(segments[1] &- 8) }
   /// Where the `int3` stands that has just been executed.
   package var breakpointAddress: Int { instruction - 1 }
@@ -110,7 +111,7 @@ package struct Registers: BitwiseCopyable {
     }
   }
 
-  /// Goes back before the `syscall` instruction, which is two bytes long.
+  /// Moves the thread back before its two-byte `syscall` instruction, so that it makes the call again.
   package mutating func repeatCall() {
     result = call
     instruction = instruction - 2
@@ -121,7 +122,7 @@ package struct Registers: BitwiseCopyable {
 
   package mutating func jump(by distance: Int) { instruction += distance }
 
-  /// Does what `cpuid` would on a processor.
+  /// Emulates `cpuid` with the answers of a virtual processor.
   package mutating func identify(_ processor: VirtualProcessor, by read: Instruction) {
     let answer: VirtualProcessor.Answer = processor.answer(
       leaf: UInt32(truncatingIfNeeded: result), subleaf: UInt32(truncatingIfNeeded: rcx))
@@ -129,10 +130,10 @@ package struct Registers: BitwiseCopyable {
     instruction += read.length
   }
 
-  /// Goes back before `int3`.
+  /// Moves the thread back to the `int3` that it has just executed.
   package mutating func repeatBreakpoint() { instruction = breakpointAddress }
 
-  /// Does what `rdtsc` (two bytes long) or `rdtscp` (three) would.
+  /// Emulates `rdtsc`, which is two bytes long, or `rdtscp`, which is three, with a given count.
   package mutating func readTimeStamp(_ count: Int, by read: Instruction) {
     result = count & 0xffff_ffff
     rdx = count >> 32
@@ -140,7 +141,7 @@ package struct Registers: BitwiseCopyable {
     instruction += read.length
   }
 
-  /// Does what `rdrand` or `rdseed` would, with success.
+  /// Emulates a successful `rdrand` or `rdseed` with given bits.
   package mutating func readRandom(_ bits: UInt64, by read: Instruction) {
     // A write of 32 bits clears the upper half; one of 16 keeps the rest.
     let kept: Int = read.operandSize == 2 ? general[read.register] & ~0xffff : 0

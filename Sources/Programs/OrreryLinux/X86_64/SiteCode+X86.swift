@@ -5,7 +5,10 @@ extension SiteCode {
   /// The instruction `endbr64`, read as a little-endian number.
   private static let landingPad: Int = 0xfa1e_0ff3
 
-  /// Those that can be reached from the entry, so that data between functions never gets a breakpoint.
+  /// The calls and memory accesses of a function at which a thread may be preempted.
+  ///
+  /// Only instructions that can be reached from the entry count, so that data between functions never gets a
+  /// breakpoint.
   package static func all(in function: Range<Int>, of file: CodeFile) -> [(
     offset: Int, effect: Effect
   )] {
@@ -36,7 +39,8 @@ extension SiteCode {
     return next == function.upperBound ? found : []
   }
 
-  /// The slot through which an entry of the procedure linkage table jumps, counted like the offset of that entry.
+  /// The GOT slot through which the PLT stub at an offset jumps, as an offset in the same terms; nil if there is no
+  /// such stub.
   package static func slot(ofStubAt offset: Int, in file: CodeFile) -> Int? {
     let start: Int = offset + (file.number(UInt32.self, at: offset) == landingPad ? 4 : 0)
     guard file.bytes.indices.contains(start), let jump = Instruction(file.bytes[start...]),
@@ -45,7 +49,7 @@ extension SiteCode {
     return jump.target(endingAt: start + jump.length, in: file)
   }
 
-  /// The offset of the field that a function sets to one first, by `movb $1, offset(register)`.
+  /// The offset within its struct of the first one-byte flag that a function sets, by `movb $1, offset(register)`.
   package static func flagField(setBy function: Range<Int>, in file: CodeFile) -> Int? {
     all(in: function, of: file).lazy.map(\.offset).first {
       file.number(UInt16.self, at: $0) & 0xf8ff == 0x80c6
@@ -70,7 +74,7 @@ extension Instruction {
     }
   }
 
-  /// Where a direct jump or call leads, or the slot of one that is relative to itself.
+  /// The offset to which a direct jump or call leads, or that of the slot through which a rip-relative one goes.
   fileprivate func target(endingAt end: Int, in file: CodeFile) -> Int? {
     switch (table, opcode) {
     // Conditional jumps and `jmp`, with a distance of 8 bits.
@@ -84,7 +88,7 @@ extension Instruction {
     }
   }
 
-  /// Nil unless it touches memory that another thread may see.
+  /// How the instruction accesses memory that another thread may see; nil if it does not.
   fileprivate func effect(hasFramePointer: Bool) -> SiteCode.Effect? {
     // The prefix `lock`, or `mfence`.
     if legacy.contains(0xf0) || table == .escaped && opcode == 0xae && modRM == 0xf0 {

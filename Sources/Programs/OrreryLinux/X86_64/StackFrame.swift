@@ -3,10 +3,10 @@
 package struct StackFrame {
   private static let (stack, returnAddress): (Int, Int) = (7, 16)
 
-  /// By DWARF's numbers.
+  /// The values of the registers, indexed by their DWARF numbers.
   private var values: [Int]
 
-  /// That of a thread in a system call.
+  /// Creates the innermost frame of a thread that is in a system call.
   package init(_ registers: Registers) {
     let all: [Int] = registers.general
     values = [0, 2, 1, 3, 6, 7, 5, 4].map { all[$0] } + all[8...] + [registers.instruction]
@@ -15,7 +15,9 @@ package struct StackFrame {
   /// An address within the calling instruction; the next one may belong to another line or function.
   package var address: Int { values[Self.returnAddress] &- 1 }
 
-  /// `offset` is that of `address` in the file; nil at the end of the stack, or of what the tables tell.
+  /// Unwinds to the caller's frame; nil at the end of the stack, or where the unwind tables end.
+  ///
+  /// `offset` is that of `address` in the file.
   package func caller(at offset: Int, in file: CodeFile, reading word: (Int) -> Int?) -> StackFrame?
   {
     guard let row = UnwindProgram(at: offset, in: file)?.row, values.indices.contains(row.base),

@@ -14,7 +14,7 @@ package enum VDSOCode {
   private static let clockGetTime: [[UInt8]] = [
     [0x83, 0xff, 0x07],  // cmp edi, 7
     [0x77, 0x34],  // ja clock_trap
-    [0xb8, 0xd3, 0x00, 0x00, 0x00],  // mov eax, 0xd3 ; a bit for each of the clocks 0, 1, 4, 6 and 7
+    [0xb8, 0xd3, 0x00, 0x00, 0x00],  // mov eax, 0xd3 ; the bits of clocks 0, 1, 4, 6 and 7
     [0x0f, 0xa3, 0xf8],  // bt eax, edi
     [0x73, 0x2a],  // jnc clock_trap
     [0x49, 0xff, 0x08],  // dec qword ptr [r8] ; the readings left

@@ -13,19 +13,21 @@ package struct VirtualProcessor {
   /// `AT_MINSIGSTKSZ`: enough for the real registers of AVX-512.
   package static let leastSignalStack: Int = 3_632
 
-  /// The rest of x86-64-v3, with AES, `pclmulqdq`, `rdrand`, `rdtscp` and the bit of a hypervisor.
+  /// The features in ecx of leaf 1: the rest of x86-64-v3, with AES, `pclmulqdq`, `rdrand` and the bit of a hypervisor.
   private static let basicFeatures: UInt32 = real(1).ecx & 0x7ed8_3203 | 0x8000_0000
   private static let structuredFeatures: UInt32 = real(0).eax < 7 ? 0 : real(7).ebx & 0x128
   private static let extendedFeatures: Answer = real(0x8000_0001)
-  /// `xsave` stores the real registers, so its sizes and offsets must be the real ones.
+  /// The answers of leaf 0xd, which describe the area of `xsave`; that stores the real registers, so they must be the
+  /// real ones.
   private static let savedState: [Answer] = (0..<32).map { real(0xd, subleaf: $0) }
 
-  /// The type is 1 for data, 2 for instructions, and 3 for both; a line has 64 bytes.
+  /// The virtual processor's caches, whose lines have 64 bytes; the type is 1 for data, 2 for instructions, and 3 for
+  /// both.
   private static let caches: [(level: UInt32, type: UInt32, ways: UInt32, sets: UInt32)] = [
     (1, 1, 8, 64), (1, 2, 8, 64), (2, 3, 8, 512), (3, 3, 16, 16_384),
   ]
 
-  /// Its APIC ID.
+  /// The processor's number, which is also its APIC ID.
   private let number: UInt32
   private let count: UInt32
 
@@ -58,7 +60,7 @@ package struct VirtualProcessor {
     }
   }
 
-  /// The APIC ID, the number of processors, and the size of a cache line in words.
+  /// The ebx of leaf 1: the APIC ID, the number of processors, and the size of a cache line in words.
   private var identity: UInt32 { number << 24 | count << 16 | 0x800 }
 
   private func describeCache(_ place: Int) -> Answer {

@@ -14,19 +14,19 @@ struct Credentials {
     case three(real: UInt32?, effective: UInt32?, saved: UInt32?)
   }
 
-  /// The four IDs of a user, or of a group.
+  /// The real, effective, saved and file system IDs of a user, or of a group.
   struct Identifiers {
     var real: UInt32
     var effective: UInt32
     var saved: UInt32
-    /// It owns new files.
+    /// The file system ID, which owns the files that the process creates.
     var files: UInt32
 
     init(all: UInt32) { (real, effective, saved, files) = (all, all, all, all) }
 
     func has(_ identifier: UInt32) -> Bool { [real, effective, saved].contains(identifier) }
 
-    /// Nil if the change needs a privilege that is lacking.
+    /// Returns the IDs after a `setuid`-like change, or nil if the change needs a privilege that is lacking.
     func after(_ change: Change, isPrivileged: Bool) -> Identifiers? {
       var (new, isAllowed): (Identifiers, Bool) = (self, false)
       switch change {
@@ -47,14 +47,15 @@ struct Credentials {
     }
   }
 
-  /// With the numbers of `CAP_CHOWN` and its kin.
+  /// The Linux capabilities that the supervisor checks; the raw values are those of `CAP_CHOWN` and the other
+  /// constants.
   enum Capability: UInt64 {
     case changeOwner = 0, overrideModes = 1, kill = 5, setGroup = 6, setUser = 7
     case administerNetwork = 12, rawSockets = 13, lockMemory = 14, changeRoot = 18, administer = 21
     case raisePriority = 23, raiseLimits = 24, makeDevice = 27
   }
 
-  /// As on Linux, the capabilities come and go with root.
+  /// The process's user IDs; as on Linux, its capabilities come and go with being root.
   var users: Identifiers {
     didSet {
       if oldValue.has(0), !users.has(0), !keepsCapabilities { (permitted, effective) = (0, 0) }
@@ -63,12 +64,12 @@ struct Credentials {
     }
   }
   var groups: Identifiers
-  /// Sorted.
+  /// The IDs of the supplementary groups, sorted.
   var supplementary: [UInt32] = []
-  /// Sets of capabilities, which mask the real ones.
+  /// The permitted capabilities as a bit mask, which limits those that the real kernel reports.
   var permitted: UInt64
   var effective: UInt64
-  /// `PR_SET_KEEPCAPS`.
+  /// Whether the capabilities survive a change from root to another user, as `PR_SET_KEEPCAPS` asks.
   var keepsCapabilities: Bool = false
 
   init(of user: uid_t) {
@@ -85,7 +86,7 @@ struct Credentials {
       }
   }
 
-  /// Whether it may give a file of one owner to another.
+  /// Whether a process with these credentials may change a file's owner and group from `old` to `new`.
   func mayChange(_ old: FileAttributes.Owner, to new: FileAttributes.Owner) -> Bool {
     can(.changeOwner)
       || old.user == users.files && new.user == old.user

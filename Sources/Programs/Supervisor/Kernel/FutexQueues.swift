@@ -4,18 +4,18 @@ import OrreryPlatform
 
 /// The threads that wait on futexes, first in, first out; with one processor, priorities play no part.
 final class FutexQueues {
-  /// A word as one call names it.
+  /// A futex as one call names it: the address of its word, and whether it is private to the process.
   struct Futex: Equatable {
     var word: Pointer<Int32>
-    /// Only one without `FUTEX_PRIVATE_FLAG` can lie in memory that processes share.
+    /// Whether the call has `FUTEX_PRIVATE_FLAG`; only a futex without it can be shared between processes.
     let isPrivate: Bool
   }
 
-  /// A thread's place in a queue.
+  /// A thread's entry in the wait queue of a futex.
   struct Waiter: Equatable {
     fileprivate(set) var futex: Futex
     fileprivate var mask: UInt32
-    /// Waiters on one word are woken in the order of their tickets.
+    /// The waiter's sequence number; the waiters on one futex are woken in ascending order of it.
     fileprivate var ticket: Int
     let expected: Int32
     fileprivate let takesLock: Bool
@@ -23,21 +23,22 @@ final class FutexQueues {
     var mayAwaitLock: Bool { takesLock || PthreadLock.mayAwait(expected) }
   }
 
-  /// The parts of the word of a robust or priority-inheritance lock.
+  /// The bit fields in the futex word of a robust or priority-inheritance lock.
   enum LockWord {
     static let (hasWaiters, ownerDied, owner): (Int32, Int32, Int32) = (.min, 1 << 30, 1 << 30 - 1)
   }
 
   private let table: ProcessTable
   private var tickets: Int = 0
-  /// Only such a waiter can close a cycle of locks; `noteDeadlocks` clears this.
+  /// Whether a thread has begun to wait for a lock since `noteDeadlocks` last looked; only that can close a deadlock
+  /// cycle.
   var hasNewLockWaiter: Bool = false
 
   init(of table: ProcessTable) {
     self.table = table
   }
 
-  /// The last place in the queue of a futex.
+  /// Returns the wait that puts a thread at the end of a futex's queue.
   func enqueue(
     on futex: Futex, mask: UInt32, expecting expected: Int32, takesLock: Bool
   ) -> TracedThread.Wait {
@@ -56,7 +57,7 @@ final class FutexQueues {
     thread.wait = .futex(waiter)
   }
 
-  /// The threads that wait on the futex that a waker names, in their order.
+  /// The threads that wait on the futex which the thread `waker` names, first in, first out.
   func waiters(on futex: Futex, of waker: TracedThread, mask: UInt32 = .max) -> [TracedThread] {
     let shared = sharedPlace(of: futex, in: waker)
     var queue: [(ticket: Int, thread: TracedThread)] = []
@@ -84,7 +85,7 @@ final class FutexQueues {
     return ProcessFile("maps", of: thread.identifier).sharedPlace(of: futex.word.address)
   }
 
-  /// Wakes the first waiters, at least one if there is any; returns their number.
+  /// Wakes the first `count` waiters of a futex, but at least one if there is any, and returns their number.
   func wake(_ count: Int32, on futex: Futex, of waker: TracedThread, mask: UInt32 = .max) -> Int {
     let woken = waiters(on: futex, of: waker, mask: mask).prefix(max(1, Int(count)))
     for thread in woken { wake(thread) }
@@ -98,7 +99,9 @@ final class FutexQueues {
     thread.call?.result = 0
   }
 
-  /// The kernel marks the robust locks of a thread that has ended, and cannot wake their waiters.
+  /// Wakes the threads that wait for a robust lock whose owner has ended.
+  ///
+  /// The real kernel marks such a lock, but cannot wake waiters that the supervisor holds.
   func wakeWaitersOfDeadOwners() {
     for thread in table.threads {
       guard case .futex(let waiter) = thread.wait,
@@ -108,7 +111,9 @@ final class FutexQueues {
     }
   }
 
-  /// The kernel clears a word when a thread exits, and cannot wake those whom we hold on it.
+  /// Wakes the threads that wait to join a thread which has exited.
+  ///
+  /// The real kernel clears their futex word, but cannot wake waiters that the supervisor holds.
   func wakeJoiners(in process: TracedProcess) {
     for thread in table.threads where thread.process === process {
       guard case .futex(let waiter) = thread.wait, waiter.expected != 0,

@@ -13,19 +13,19 @@ final class ProcessTable {
   /// How far the IDs of threads lie above those of processes; both then stay below the `pid_max` that nodes see.
   private static let threadIdentifierGap: pid_t = 2_000_000
 
-  /// The first process, which leads the process group of all.
+  /// The real ID of the first process, which leads the real process group of the whole program.
   var group: pid_t
-  /// False if they stop at every call instead; see `HandOver`.
+  /// Whether the processes run under the seccomp filter; without it they stop at every call, as `HandOver` needs.
   let hasFilter: Bool
   private let hasProcessOne: Bool
   /// Every thread that has not ended, in the order of creation.
   private(set) var threads: [TracedThread] = []
   /// The first process, and every other that lives or that its parent may still wait for.
   private(set) var processes: [TracedProcess] = []
-  /// How many threads it has had.
+  /// How many threads the program has started so far, including those that have ended.
   private(set) var births: Int = 0
   private let inFlight: FilesInFlight = FilesInFlight()
-  /// The latest virtual IDs.
+  /// The virtual ID that the newest process was given.
   private var processCount: pid_t
   private var threadCount: pid_t
 
@@ -44,12 +44,12 @@ final class ProcessTable {
     }
   }
 
-  /// What `/proc` tells of a process's memory and descriptors, it tells through a thread that lives.
+  /// One living thread of each process, through which the real `/proc` shows the process's memory and descriptors.
   var oneThreadOfEachProcess: [TracedThread] {
     processes.compactMap { process in threads.first { $0.process === process } }
   }
 
-  /// Whether a timer or another thread could act without help from one thread, given time or input.
+  /// Whether a timer or any thread other than `thread` could still act, given time or input.
   func mayAct(besides thread: TracedThread) -> Bool {
     processes.contains {
       !$0.hasEnded && ($0.timers.deadline != .never || $0.timers.countsProcessorTime)
@@ -71,7 +71,8 @@ final class ProcessTable {
       ?? processes.first { $0.virtualIdentifier == identifier }?.identifier ?? identifier
   }
 
-  /// The same for a process that its parent waits for.
+  /// Translates a process ID into the real ID that its parent has to wait for, which differs after a snapshot was
+  /// restored.
   func childIdentifier(of identifier: pid_t) -> pid_t {
     let real: pid_t = realIdentifier(of: identifier)
     return processes.last { $0.identifier == real }?.childIdentifier ?? real
@@ -82,13 +83,14 @@ final class ProcessTable {
       .virtualIdentifier ?? identifier
   }
 
-  /// The same as a process sees it, to which one of another node has the ID 0.
+  /// Translates a real process ID into the virtual one that programs see, or into 0 for a process of another node.
   func visibleIdentifier(ofProcess identifier: pid_t) -> pid_t {
     let known: pid_t = virtualIdentifier(ofProcess: identifier)
     return identifier > 0 && known == identifier ? 0 : known
   }
 
-  /// What `getppid` returns; in a container, what comes from outside has the parent 0.
+  /// The virtual ID that `getppid` returns for a process; in a container, one that was started from outside has the
+  /// parent 0.
   func parentIdentifier(of process: TracedProcess) -> pid_t {
     guard let parent = process.parent else { return hasProcessOne ? 0 : 1 }
     return parent.hasEnded ? 1 : parent.virtualIdentifier
@@ -127,7 +129,7 @@ final class ProcessTable {
     return child
   }
 
-  /// After exec a process has one thread, whichever made the call.
+  /// Replaces all threads of a process that has called exec by a single new one, and returns that.
   func replaceThreads(of process: TracedProcess) -> TracedThread {
     for thread in threads where thread.process === process { thread.end() }
     let number: Int? = threads.first { $0.process === process }?.number
@@ -160,14 +162,16 @@ final class ProcessTable {
     !process.hasEnded || process.parent?.hasEnded == false && !process.isReaped
   }
 
-  /// Call right after a process has ended or been waited for, before the machine can use its ID again.
+  /// Marks the ended processes that the real kernel has reaped.
+  ///
+  /// Call it right after a process has ended or been waited for, before the machine can use its ID again.
   func noteReaping() {
     for process in processes where process.hasEnded && !process.isReaped && !process.isAdopted {
       process.isReaped = kill(process.childIdentifier, 0) != 0
     }
   }
 
-  /// The process with an ID, which may be that of one of its threads.
+  /// The living or unreaped process with a real or virtual ID, which may be that of one of its threads.
   func existingProcess(named identifier: pid_t) -> TracedProcess? {
     thread(named: identifier)?.process
       ?? processes.first {
@@ -179,7 +183,7 @@ final class ProcessTable {
     processes.filter { $0.group == group && exists($0) }
   }
 
-  /// Follows the kernel in giving the children of an ended process to a subreaper; returns that one.
+  /// Gives the children of an ended process their new parent, and returns the subreaper that has adopted them, if any.
   ///
   /// Process 1 adopts the others only in the table, since a real subreaper could not be restored from a snapshot.
   func rehome(childrenOf process: TracedProcess) -> TracedProcess? {
@@ -201,7 +205,7 @@ final class ProcessTable {
     return adopter
   }
 
-  /// Forgets the processes that have been reaped, other than one.
+  /// Removes the processes that have been reaped from the table, except `kept`.
   func forgetReaped(besides kept: TracedProcess) {
     noteReaping()
     processes = processes.filter { $0 === kept || exists($0) }
@@ -216,7 +220,7 @@ final class ProcessTable {
 }
 
 extension ProcessFile {
-  /// The real process ID in a line of `status` or `fdinfo`.
+  /// The real process ID in the line of `status` or `fdinfo` that has a name, such as `PPid`.
   func identifier(named name: String) -> pid_t? {
     text.split(separator: "\n").first { $0.hasPrefix(name + ":") }
       .flatMap { $0.split(separator: "\t").last }.flatMap { pid_t($0) }

@@ -3,7 +3,7 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// The setting of a timerfd or POSIX timer.
+/// The state of a timerfd or POSIX timer: its clock, its next expiry and its period.
 ///
 /// As in the kernel, one that has expired wakes nobody again until that was noticed, and then counts the rest.
 struct IntervalTimer {
@@ -12,7 +12,7 @@ struct IntervalTimer {
   var deadline: ProgramInstant?
   var interval: Nanoseconds = .zero
 
-  /// Counts the expiries up to an instant.
+  /// Returns how often the timer has expired up to an instant, and moves its deadline past those expiries.
   mutating func takeExpiries(until now: ProgramInstant) -> Int64 {
     assert(interval >= .zero, "the handlers clamp the times that a program passes")
     guard let first = deadline, first <= now else { return 0 }
@@ -34,14 +34,14 @@ struct ProcessTimers {
   /// A timer of `timer_create`.
   struct SignalTimer {
     var timer: IntervalTimer
-    /// What it sends; nil for `SIGEV_NONE`.
+    /// The signal that the timer sends; nil for `SIGEV_NONE`.
     let signal: SignalInfo?
     let thread: pid_t?
-    /// Whether its signal is pending.
+    /// Whether the timer's signal has been sent and not yet taken.
     fileprivate(set) var isQueued: Bool = false
     fileprivate(set) var overrun: Int32 = 0
 
-    /// When it sends its signal next, or `Int64.max`.
+    /// When the timer sends its next signal; `never` if it is disarmed, silent, or its last signal is still pending.
     fileprivate var deadline: ProgramInstant {
       isQueued || signal == nil ? .never : timer.deadline ?? .never
     }
@@ -49,15 +49,17 @@ struct ProcessTimers {
 
   /// When `alarm` or `setitimer` sends SIGALRM next, and the interval after that.
   private(set) var alarm: (deadline: ProgramInstant, interval: Nanoseconds)?
-  /// `ITIMER_VIRTUAL` and `ITIMER_PROF` by their signals, with deadlines in the time that `spent` counts.
+  /// The timers `ITIMER_VIRTUAL` and `ITIMER_PROF`, by their signals; their deadlines count the processor time in
+  /// `spent.own`.
   private var processorTimers: SortedMap<Int32, IntervalTimer> = SortedMap()
-  /// The processor time of this process while it has had such timers, and that of the node at the last look.
+  /// The processor time that this process has used while it had timers on that, and the node's when it was last
+  /// updated.
   private var spent: (own: RawDuration, node: RawDuration) = (0, 0)
-  /// The ID of the next timer.
+  /// The ID that the next timer of `timer_create` gets.
   private(set) var count: Int32 = 0
   private var timers: SortedMap<Int32, SignalTimer> = SortedMap()
 
-  /// When the next signal is due, or `Int64.max`.
+  /// When the alarm or a POSIX timer sends the next signal; `never` if none is armed.
   var deadline: ProgramInstant {
     guard !timers.isEmpty else { return alarm?.deadline ?? .never }
     return timers.values.reduce(alarm?.deadline ?? .never) { min($0, $1.deadline) }
@@ -76,16 +78,16 @@ struct ProcessTimers {
     count += 1
   }
 
-  /// An alarm outlasts exec, and the timers do not.
+  /// Deletes the POSIX timers, as exec does; the alarm survives it.
   mutating func forgetImage() { timers.removeAll() }
 
-  /// A span of zero cancels the alarm.
+  /// Sets the alarm to ring after `span` and then at each `interval`; a span of zero cancels it.
   mutating func setAlarm(after span: Nanoseconds, interval: Nanoseconds, by clock: VirtualClock) {
     assert(span >= .zero && interval >= .zero, "the handlers clamp the times that a program passes")
     alarm = span == .zero ? nil : clock.deadline(after: span).map { ($0, interval) }
   }
 
-  /// Whether the alarm is due; it is then set again, or ends.
+  /// Returns whether the alarm is due, and if so sets it for its next period or cancels it.
   mutating func takeAlarm(by clock: VirtualClock) -> Bool {
     guard let (deadline, interval) = alarm, deadline <= clock.now else { return false }
     // Periods count from the deadline, so that the cost of calls causes no drift.
@@ -94,14 +96,14 @@ struct ProcessTimers {
     return true
   }
 
-  /// The setting of the timer on processor time that sends a signal.
+  /// The time left and the interval of the timer on processor time that sends a signal, for `getitimer`.
   func processorTimer(sending signal: Int32) -> TimerSetting<TimeValue> {
     let timer: IntervalTimer? = processorTimers[signal]
     let left: RawDuration = timer?.deadline.map { max(TimeValue.unit, $0.raw - spent.own) } ?? 0
     return TimerSetting(interval: timer?.interval.count ?? 0, value: left)
   }
 
-  /// A span of zero cancels it.
+  /// Sets the timer on processor time that sends a signal; a span of zero cancels it.
   mutating func setProcessorTimer(
     sending signal: Int32, after span: Nanoseconds, interval: Nanoseconds, by clock: VirtualClock
   ) {
@@ -112,7 +114,8 @@ struct ProcessTimers {
     processorTimers[signal] = span == .zero ? nil : timer
   }
 
-  /// The signals of the timers on processor time that are due.
+  /// Adds the processor time since the last call if the process is running, and returns the signals of the timers that
+  /// expire.
   mutating func takeProcessorSignals(by clock: VirtualClock, isRunning: Bool) -> [Int32] {
     let node: RawDuration = clock.reading(of: .processor)
     assert(node >= spent.node, "processor time never runs backwards")
@@ -138,7 +141,7 @@ struct ProcessTimers {
     return due
   }
 
-  /// Notes that the signal of a timer has been taken; returns how many more expiries it stands for.
+  /// Notes that a timer's signal has been delivered, and returns its overrun: how many more expiries it stands for.
   mutating func takeOverrun(of identifier: Int32, at now: ProgramInstant) -> Int32 {
     guard var entry = timers[identifier] else { return 0 }
     entry.overrun = Int32(clamping: max(0, entry.timer.takeExpiries(until: now) - 1))
@@ -147,7 +150,7 @@ struct ProcessTimers {
     return entry.overrun
   }
 
-  /// The same where only the signal's number is known: it may have been that of any timer with that number.
+  /// Notes the delivery of a signal of which only the number is known, for every timer that has such a signal pending.
   mutating func takeOverruns(ofSignal signal: Int32, at now: ProgramInstant) {
     for (identifier, entry) in timers where entry.isQueued && entry.signal?.signal == signal {
       _ = takeOverrun(of: identifier, at: now)

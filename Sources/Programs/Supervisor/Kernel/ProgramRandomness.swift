@@ -1,7 +1,7 @@
 #if os(Linux)
 import Determinism
 
-/// The draws of one program, each keyed by its purpose and its ordinal.
+/// The seeded random numbers of one program, each derived from its purpose and from how many that purpose has had.
 final class ProgramRandomness {
   enum Purpose: UInt64, CaseIterable {
     case schedule, randomBytes, processIdentifier, callCost, preemption, hardware, breakpoint

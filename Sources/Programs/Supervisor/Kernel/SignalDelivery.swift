@@ -3,30 +3,33 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Signals, which stay within the program.
+/// Sends signals among the processes of one program, and tells whether one interrupts a held call.
 ///
-/// Signals are real. One becomes pending while its thread is stopped, so it is delivered at a known place.
+/// Signals are real. One becomes pending while its thread is stopped, so it is delivered at a known instruction.
 struct SignalDelivery {
-  /// Who has sent a signal, and by which call.
+  /// The `si_code` and the sender's virtual ID that a signal is to show.
   typealias Origin = (code: Int32, sender: pid_t)
 
-  /// What it remembers about one process.
+  /// What signal delivery remembers about one process.
   struct ProcessState {
     fileprivate(set) var hasHadSignal: Bool = false
-    /// Of the latest signal of each number that we have sent for the program.
+    /// For each signal number, the origin of the latest signal that the supervisor has sent on the program's behalf.
     fileprivate var origins: [Int32: Origin] = [:]
   }
 
   private static let ignoredByDefault: UInt64 =
     [SIGCHLD, SIGURG, SIGWINCH, SIGCONT, SIGSTOP, SIGTSTP].reduce(0) { $0 | 1 << ($1 - 1) }
 
-  /// On Linux, `abort` ends process 1 only by a crash in libc, which would hide the cause.
+  /// The signals that end a container's process 1 although it has no handler.
+  ///
+  /// On Linux, `abort` ends it only by a crash in libc, which would hide the cause.
   private static let fatalToProcessOne: UInt64 = 1 << (SIGKILL - 1) | 1 << (SIGABRT - 1)
 
   let table: ProcessTable
   let clock: VirtualClock
 
-  /// Lets the held threads of a process, or one of them, look whether a signal interrupts them.
+  /// Makes the held threads of a process, or only `target`, runnable so that they check whether a signal interrupts
+  /// their call.
   func noteSignal(to process: TracedProcess, only target: TracedThread? = nil) {
     process.signals.hasHadSignal = true
     for thread in target.map({ [$0] }) ?? table.threads where thread.process === process {
@@ -50,7 +53,8 @@ struct SignalDelivery {
     return (sets[0] | sets[1]) & ~(mask ?? sets[2]) & ~ignored != 0
   }
 
-  /// Process 1 gets only the signals for which it has a handler, and the faults of its own instructions.
+  /// Whether a signal is discarded, as Linux does for a process 1 that has no handler, unless its own instruction has
+  /// faulted.
   func isDropped(_ info: SignalInfo, by thread: TracedThread) -> Bool {
     guard thread.process.isProcessOne,
       info.code <= 0 || ![SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP, SIGSYS].contains(info.signal)
@@ -59,7 +63,9 @@ struct SignalDelivery {
     return (caught | Self.fatalToProcessOne) >> (info.signal - 1) & 1 == 0
   }
 
-  /// Like the kernel, it prefers the first thread; whichever we resumed next would take a shared signal.
+  /// The thread to which a signal for a process is directed: like Linux, the first one unless that blocks it.
+  ///
+  /// Otherwise this is nil, and whichever thread is resumed next takes the signal.
   private func receiver(of signal: Int32, in process: TracedProcess) -> TracedThread? {
     table.threads.first {
       $0.identifier == process.identifier && !$0.isIn(.exit)
@@ -82,7 +88,8 @@ struct SignalDelivery {
     noteSignal(to: process, only: target)
   }
 
-  /// Charges a process for the processor time since the last look if it can run, and sends what is due.
+  /// Charges a running process with the processor time since the last call, and sends the signals of its timers on that
+  /// time.
   func ringProcessorTimers(of process: TracedProcess) {
     let isRunning: Bool = table.threads.contains { $0.process === process && $0.isRunning }
     for signal in process.timers.takeProcessorSignals(by: clock, isRunning: isRunning) {
@@ -90,7 +97,10 @@ struct SignalDelivery {
     }
   }
 
-  /// The same as `send` for a signal with a value; the kernel refuses one that claims to come from itself or `kill`.
+  /// Sends a signal with a `siginfo`, as `sigqueue` does.
+  ///
+  /// The real kernel refuses one that claims to come from itself or from `kill`, which is then sent without its
+  /// details.
   func queue(_ info: SignalInfo, to process: TracedProcess, thread: TracedThread?) {
     let target: TracedThread? = thread ?? receiver(of: info.signal, in: process)
     let result: Int = withUnsafePointer(to: info) { pointer in
@@ -133,7 +143,8 @@ struct SignalDelivery {
     info.userOrOverrun = Int32(bitPattern: user.users.real)
   }
 
-  /// The same for one that a call has written to an address, which may be null.
+  /// Rewrites a `siginfo` that a call has stored in the program's memory so that it shows virtual IDs; the pointer may
+  /// be null.
   @discardableResult
   func disguise(at pointer: Pointer<SignalInfo>, in thread: TracedThread) -> SignalInfo? {
     guard var info = thread.read(pointer) else { return nil }

@@ -3,9 +3,11 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// The part of Linux that one supervised program sees in place of the real one: what its calls act on.
+/// The state of the Linux kernel that Orrery simulates for one program: its clock, processes, futexes, signals and
+/// files.
 final class SimulatedKernel {
-  /// A program could ask for ever new files below `/proc`.
+  /// The most distinct unsimulated features that are reported, since a program could ask for ever new files below
+  /// `/proc`.
   private static let mostRefusals: Int = 500
 
   let clock: VirtualClock
@@ -22,16 +24,16 @@ final class SimulatedKernel {
   var hasHadTurn: Bool = false
   var retries: RetryStreak = RetryStreak()
   var prompt: DebuggerPrompt = DebuggerPrompt()
-  /// Why the program has ended, or must.
+  /// Why the program has ended or has to be killed; nil while it runs.
   var failure: ProgramFailure?
-  /// Why it cannot be frozen; see `UnrestoredState`.
+  /// Why no snapshot of this program can be taken, if so; see `UnrestoredState`.
   var snapshotObstacle: String?
-  /// The node of a real server, which owns the program.
+  /// The node that owns the program if that is a real server; nil for a Maelstrom node.
   unowned let host: Host?
   let instruments: Instruments
   let log: CallLogger?
   let debugger: GDBStub?
-  /// Nil for a driver, a setup command and a Maelstrom node.
+  /// What delays single threads to provoke races; nil for a driver, a setup command and a Maelstrom node.
   private(set) var stalls: NodeStalls?
   private(set) var breakpoints: Breakpoints?
   private(set) lazy var view: FileView = FileView(
@@ -71,7 +73,7 @@ final class SimulatedKernel {
     breakpoints = Breakpoints(of: self, for: launch)
   }
 
-  /// Whether it comes from a snapshot, and so shares its namespaces with other branches.
+  /// Whether the program was restored from a snapshot, and so shares its namespaces with other runs from that snapshot.
   var isRestored: Bool { table.processes.first?.isRestored == true }
 
   /// Makes the reading end of a pipe the output of a command; returns the number of its stream.
@@ -89,7 +91,7 @@ final class SimulatedKernel {
     return .failure(code)
   }
 
-  /// Lets the timers expire that are due; returns the next deadline, or `Int64.max`.
+  /// Fires the timers that are due, and returns the next deadline of any timer, or `never`.
   func ringTimers() -> ProgramInstant {
     var earliest: ProgramInstant = .never
     terminals.sendSignals(by: signals)

@@ -8,15 +8,15 @@ import Determinism
 struct SpeedCheck {
   /// What a reading of the clock costs during the check: more than the microsecond that .NET waits for.
   private static let readingCost: Nanoseconds = .microseconds(2)
-  /// The length of the first loop.
+  /// How many `getcpu` calls in a row are taken for the first loop of .NET's speed check.
   private static let leastCalls: Int = 16
-  /// One ends the first loop, and two enclose the second.
+  /// How many readings of the clock are slowed down: one ends the check's first loop, and two enclose its second.
   private static let slowReadings: Int = 3
 
   private var calls: Int = 0
   private var readingsLeft: Int = 0
 
-  /// Each reading must trap while this holds.
+  /// Whether the speed check is under way, during which each reading of the clock must trap.
   var isActive: Bool { readingsLeft > 0 }
 
   /// Counts a trapped call, and returns the time that it takes beyond its usual cost.

@@ -1,20 +1,21 @@
 #if os(Linux)
 import Determinism
 
-/// What a thread has done since it last rested, and the virtual time that it owes for that.
+/// Counts what a thread has done since it last rested, and works out the virtual time that it owes for being busy.
 ///
 /// Computing is free, so time would stand still for a thread that never waits. Counts cannot tell such a thread from
 /// one with a long but finite job, so the costs start late and grow slowly unless there is a further sign.
 struct ThreadLoad {
-  /// The most that one call costs, on average.
+  /// The most virtual time that one call of a busy thread costs, on average.
   static let highestCost: Nanoseconds = .milliseconds(10)
-  /// After so many calls, each costs a nanosecond more than the last.
+  /// A thread makes this many calls without rest for free; each further one costs a nanosecond more than the last.
   private static let freeCalls: Int64 = 10_000
-  /// The most for a thread that keeps reading or writing, as in a recovery or a bulk load.
+  /// The most that one call costs a thread that keeps reading or writing, as in a recovery or a bulk load.
   private static let highestCostWithData: Nanoseconds = .microseconds(20)
-  /// A wait at a futex of this length is longer than a turn at an interpreter's lock.
+  /// A wait at a futex counts as a rest from this length on, which is longer than a turn at an interpreter's lock.
   private static let leastRest: Nanoseconds = .milliseconds(20)
-  /// A thread that sends data is probably serving somebody, so its costs grow this many times more slowly.
+  /// For a thread that keeps sending data, and so probably serves somebody, the cost of calls grows this many times
+  /// more slowly.
   private static let discountForSending: Int64 = 16
   /// Starting a process counts as this many calls, or a shell's loop would seem idle while its children do the work.
   private static let callsPerProcess: Int = 30
@@ -38,43 +39,48 @@ struct ThreadLoad {
   private static let callsForgivenPerWait: Int64 = 100
   /// What a short wait at a futex takes off the counts of polls, readings and calls without data.
   private static let pollsForgivenPerWait: Int64 = 8
-  /// A smaller debt is not worth a switch of threads.
+  /// A thread is stalled only once it owes this much time, since a smaller debt is not worth a switch of threads.
   private static let leastPayment: Nanoseconds = .microseconds(50)
 
-  /// Whether the thread computes between its readings of the clock.
+  /// Measures whether the thread computes between its readings of the clock.
   var probe: ComputeProbe = ComputeProbe()
   var speedCheck: SpeedCheck = SpeedCheck()
-  /// Whether its latest call reads or writes anything but a log.
+  /// Whether the thread's latest call reads or writes anything but a log.
   var movesData: Bool = false
-  /// Whether it has had a part in the `RetryStreak`.
+  /// Whether the thread has ever had a failure that counts towards the program's `RetryStreak`.
   var hasFailed: Bool = false
-  /// The descriptor of the last connection that it found broken.
+  /// The descriptor of the last connection that the thread found broken.
   var brokenConnection: Int?
-  /// The time that it has been charged since it last waited, or was shown to Go's monitor.
+  /// The time that the thread has been charged since it last waited, or since the `Pacer` last tried to stall its
+  /// goroutine.
   var unseenTime: Nanoseconds = .zero
-  /// How often in a row it ran no goroutine then.
+  /// How often in a row the `Pacer` has single-stepped the thread without reaching a goroutine.
   var vainSearches: Int = 0
   private var calls: Int64 = 0
   private var callsSinceSend: Int64 = 0
   private var callsSinceData: Int64 = 0
   private var polls: Int64 = 0
-  /// Of the clock, since it last moved data.
+  /// How often the thread has read the clock since it last read or wrote data.
   private var readings: Int64 = 0
-  /// Since its last call that neither moved data nor polled; a consumer's loop has none, unlike a runtime's start.
+  /// The calls and clock readings since the thread's last call that was neither a read, a write nor a poll.
+  ///
+  /// A consumer's loop makes no other calls, unlike a runtime that starts.
   private var steady: (calls: Int64, readings: Int64) = (0, 0)
   private var waitStart: ProgramInstant = .start
   private var debt: Nanoseconds = .zero
   private var pauses: VirtualClock.Pauses = VirtualClock.Pauses()
 
-  /// Whether readings in the vDSO must trap in the end, although other calls come between them.
+  /// Whether the vDSO's allowance of untrapped clock readings is left to run out, instead of being renewed at each
+  /// call.
   var countsFastReadings: Bool { isWithoutData || steady.calls > Self.leastSteadyCalls }
 
-  /// Whether no reading may be answered in the vDSO.
+  /// Whether every reading of the clock must trap, so that none is answered in the vDSO.
   var trapsEachReading: Bool { probe.isActive || speedCheck.isActive }
 
   private var isWithoutData: Bool { callsSinceData > Self.mostCallsWithoutData }
 
-  /// Counts a call; a poll stands for one reading of the clock or more.
+  /// Counts a call and adds its cost to the thread's debt; `count` is how many readings of the clock or polls it stands
+  /// for.
   mutating func noteCall(readings count: Int64 = 0, isTransfer: Bool = false) {
     if movesData { (readings, callsSinceData) = (0, 0) }
     movesData = isTransfer
@@ -111,7 +117,7 @@ struct ThreadLoad {
 
   mutating func owe(_ cost: Nanoseconds) { debt = debt + min(max(cost, .zero), Self.highestCost) }
 
-  /// Nil while it owes little.
+  /// Returns the virtual time that the thread owes and clears it; nil while that is too little to stall for.
   mutating func takeDebt() -> Nanoseconds? {
     assert(debt >= .zero, "a thread is never owed time")
     guard debt >= Self.leastPayment else { return nil }
@@ -124,9 +130,10 @@ struct ThreadLoad {
     waitStart = now
   }
 
-  /// A wait is a rest only if nothing could run meanwhile: two threads that wake each other stay busy.
+  /// Notes the end of a wait, which resets the thread's counts if it was a rest.
   ///
-  /// Busy threads also take turns at an interpreter's lock, so a futex forgives little while another thread is busy.
+  /// It was none if other threads could run throughout: two threads that wake each other stay busy. Busy threads also
+  /// take turns at an interpreter's lock, so a short futex wait forgives little while another thread is busy.
   mutating func endWait(after later: VirtualClock.Pauses, at now: ProgramInstant, isAtFutex: Bool) {
     guard later.all != pauses.all else { return }
     let isRest: Bool = later.idle != pauses.idle || !isAtFutex || now - waitStart >= Self.leastRest

@@ -1,27 +1,29 @@
 #if os(Linux)
 import Determinism
 
-/// Decides which held threads look again, and which runnable one takes the next turn.
+/// Decides which waiting threads become runnable, and draws from the seed which runnable one takes the next turn.
 final class ThreadScheduler {
   private let table: ProcessTable
   private let randomness: ProgramRandomness
   private let switching: Ratio
   private var current: TracedThread?
-  /// It takes every turn that it can, without a draw.
+  /// A thread that gets every turn for which it is runnable, without a draw; it is the one that has stopped the clock.
   var favourite: TracedThread?
   private var hasChanged: Bool = false
-  /// Those that `wakeThreads` has left runnable; a server may have a hundred threads, so they are looked at once.
+  /// The threads that `wakeThreads` has found runnable, kept so that `nextThread` need not scan all threads again.
   private var runnable: [TracedThread] = []
-  /// How many changes have been noted.
+  /// How often `noteChange` has been called.
   private(set) var changes: Int = 0
 
-  /// `switching` is the probability that another thread is drawn at a call, in parts per million.
+  /// Creates a scheduler; `switching` is the probability that the next thread is drawn anew at a call, in parts per
+  /// million.
   init(of table: ProcessTable, randomness: ProgramRandomness, switching: UInt64) {
     (self.table, self.randomness) = (table, randomness)
     self.switching = Ratio(switching, in: 1_000_000)
   }
 
-  /// Lets the threads that wait for a `change` look again.
+  /// Notes that a descriptor may have become ready or a process has ended, so that the threads waiting for that check
+  /// again.
   func noteChange() { (hasChanged, changes) = (true, changes + 1) }
 
   /// Forgets which thread ran last, so that the next turn goes to any runnable one with equal probability.
@@ -47,7 +49,7 @@ final class ThreadScheduler {
     return earliest
   }
 
-  /// Nil if the program is quiescent; call it right after `wakeThreads`.
+  /// Picks the thread that takes the next turn, or nil if none is runnable; call it right after `wakeThreads`.
   func nextThread() -> TracedThread? {
     assert(runnable.allSatisfy(\.isRunnable), "no thread has been held since wakeThreads")
     defer { runnable.removeAll(keepingCapacity: true) }

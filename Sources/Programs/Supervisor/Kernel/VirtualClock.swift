@@ -2,7 +2,8 @@
 import Determinism
 import OrreryPlatform
 
-/// The time of a supervised program: that of its node, plus what its calls have cost since.
+/// The virtual clock of a supervised program: the simulation's time, plus what the program's calls have cost since it
+/// was let run.
 final class VirtualClock {
   /// The clocks that a program can read.
   enum Kind {
@@ -19,21 +20,22 @@ final class VirtualClock {
     }
   }
 
-  /// How often no thread could run, and how often none was preempted then either.
+  /// How often no thread was runnable (`all`), and how often the program was idle then, with no thread preempted or due
+  /// soon (`idle`).
   struct Pauses {
     var all: Int = 0
     var idle: Int = 0
   }
 
-  /// What the wall clock shows when a run starts.
+  /// What the wall clock shows when a run starts, in nanoseconds since 1970.
   let epoch: RawInstant
-  /// What the monotonic clock shows then; some runtimes take zero for "unset".
+  /// What the monotonic clock shows when a run starts; it is not zero, which some runtimes take for "unset".
   private static let uptime: Nanoseconds = .seconds(1_000)
   /// The virtual time that every trapped call takes, so that a loop which waits for the clock comes to an end.
   private static let callCost: Nanoseconds = Nanoseconds(200)
   /// How many polls are free after the clock is stopped; a program that makes more must be waiting for the clock.
   private static let pollsWhileStopped: Int = 50_000
-  /// After so many empty polls in a row, the next one waits for input or for `dozingTime`.
+  /// After this many empty polls in a row, the next one is made to wait for input or for `dozingTime`.
   private static let mostEmptyPolls: Int = 20
   /// How long a busy-polling thread is put to sleep; longer saves more calls, but makes its timers later.
   static let dozingTime: Nanoseconds = .milliseconds(5)
@@ -43,15 +45,16 @@ final class VirtualClock {
   private static let computingLead: Nanoseconds = .milliseconds(1)
   /// A sleep that ends within this lead over the simulation's time is skipped at once, without an event.
   private static let sleepingLead: Nanoseconds = .microseconds(200)
-  /// How far it may be ahead when it writes a message: less than any default latency, so that no message
-  /// arrives before the time at which its sender's clock says that it was sent.
+  /// How far a program may be ahead of the simulation's time when it sends a message.
+  ///
+  /// That is less than any default latency, so no message arrives before its sender's clock says that it was sent.
   private static let sendingLead: Nanoseconds = .microseconds(50)
 
   /// The program's current time, which is never behind that of the simulation.
   private(set) var now: ProgramInstant = .start
-  /// Whether calls cost nothing; waits still take their time.
+  /// Whether calls take no virtual time, as a test runner can ask; waits still take their time.
   var isStopped: Bool = false { didSet { freePolls = isStopped ? Self.pollsWhileStopped : 0 } }
-  /// A loop that waits for the clock must end even while that is stopped.
+  /// How many more polls take no time while the clock is stopped; a loop that waits for the clock must end even then.
   private var freePolls: Int = 0
   private let randomness: ProgramRandomness
   /// The simulation's time when it last let the program run.
@@ -59,11 +62,12 @@ final class VirtualClock {
   private var wallOffset: Nanoseconds = .zero
   private var processorTime: Nanoseconds = .zero
   private(set) var pauses: Pauses = Pauses()
-  /// Counts what shows that the program is not frozen: its pauses, its output and its trapped readings.
+  /// A count of the events which show the watchdog that the program is not frozen: its pauses, its output and its
+  /// trapped clock readings.
   private(set) var signsOfLife: Int = 0
   /// How many polls in a row have found nothing, without waiting.
   private var emptyPolls: Int = 0
-  /// The descriptors that those have tried.
+  /// The descriptors that the current run of empty polls has tried.
   private var emptyFiles: Set<Int32> = []
 
   init(randomness: ProgramRandomness, epoch: RawInstant) {
@@ -80,7 +84,7 @@ final class VirtualClock {
     wallOffset = Nanoseconds(wallClock - world.raw)
   }
 
-  /// Charges what every call costs; false if the clock is stopped.
+  /// Advances the clock by the cost of one trapped call; returns false, and charges nothing, if the clock is stopped.
   @discardableResult
   func charge(isPolling: Bool) -> Bool {
     assert(freePolls == 0 || isStopped, "calls are free only while the clock is stopped")
@@ -93,19 +97,21 @@ final class VirtualClock {
     return true
   }
 
-  /// Lets time pass within a turn.
+  /// Advances the clock and the processor time while a thread is running.
   func spend(_ time: Nanoseconds) {
     assert(time >= .zero, "virtual time never runs backwards")
     now = now + time
     processorTime = processorTime + time
   }
 
-  /// Counts a time slice as processor time.
+  /// Counts the time for which a busy thread is preempted as processor time, without advancing the clock.
   func noteComputing(for slice: Nanoseconds) {
     assert(slice > .zero, "a time slice takes time")
     processorTime = processorTime + slice
   }
 
+  /// Draws a time between half and one and a half times a cost.
+  ///
   /// With a fixed cost, a loop that waits for a tick between two of its readings could miss every tick.
   func varying(_ cost: Nanoseconds) -> Nanoseconds {
     assert(cost > .zero, "only a debt is varied")
@@ -113,7 +119,10 @@ final class VirtualClock {
     return cost / 2 + Nanoseconds(Int64(extra))
   }
 
-  /// Notes that no thread can run until a deadline; goes there at once if it is near, which spares the world an event.
+  /// Notes that no thread can run until a deadline, and returns true if that is so near that the clock has jumped to
+  /// it.
+  ///
+  /// The jump spares the simulation an event.
   func pause(until deadline: ProgramInstant, isComputing: Bool) -> Bool {
     pauses.all += 1
     signsOfLife += 1
@@ -130,7 +139,8 @@ final class VirtualClock {
   /// Notes that a poll, read or write has found something to do.
   func noteProgress() { emptyPolls = 0 }
 
-  /// Counts a poll that has found nothing; returns how long it waits, nil for ever.
+  /// Counts a poll that has found nothing, and returns how long it waits, or nil for no limit; a busy poller is made to
+  /// sleep.
   ///
   /// The first try of a descriptor never waits: a program that tries each of its connections once is not busy.
   func noteEmptyPoll(timeout: Nanoseconds?, of file: Int32?) -> Nanoseconds? {
@@ -140,7 +150,7 @@ final class VirtualClock {
     return emptyPolls > Self.mostEmptyPolls ? Self.dozingTime : timeout
   }
 
-  /// Nanoseconds on one of the clocks.
+  /// What a program reads from one of its clocks now, in nanoseconds.
   func reading(of kind: Kind) -> RawInstant {
     switch kind {
     case .monotonic: (now + Self.uptime).raw

@@ -1,6 +1,6 @@
-/// What a scenario asks of breakpoints in its programs.
+/// Which uses of breakpoints a scenario asks for in its programs: preemption, failpoints and marks.
 package struct BreakpointPlan: Hashable, Sendable {
-  /// A mark that is reached at the entry of a function.
+  /// A named point at which faults can be aimed, and which a node reaches when it enters a function.
   package struct Mark: Hashable, Sendable {
     package let name: String
     package let function: String
@@ -8,23 +8,23 @@ package struct BreakpointPlan: Hashable, Sendable {
     package init(name: String, function: String) { (self.name, self.function) = (name, function) }
   }
 
-  /// Whether threads and goroutines are stalled between their system calls.
+  /// Whether threads and goroutines are delayed between their system calls, to provoke races.
   package var preempts: Bool = false
-  /// The nodes that are spared from that; finding the places in a large program is dear.
+  /// The nodes that get no preemption breakpoints, since finding the sites in a large program is costly.
   package var steadyNodes: [Int] = []
   /// The nodes on which some seeds starve a thread or process for up to seconds.
   package var slowNodes: Range<Int> = 0..<0
-  /// Whether rare functions and file operations reach marks.
+  /// Whether rarely called functions and file operations count as marks, at which faults can be aimed.
   package var hasFailpoints: Bool = false
-  /// Those of each node, or none.
+  /// The marks of each node, by its index; empty if no node has any.
   package var marks: [[Mark]] = []
 }
 
-/// A mark at which a program stands still until the world has heard of it.
+/// A program's arrival at a mark, where it stands still until the simulation has had the chance to inject a fault.
 package struct FailpointHit: Sendable {
   package let mark: String
-  /// What the node does there, as the rest of a sentence.
+  /// What the node does at the mark, as words that follow its name, such as `has written wal`.
   package let deed: String
-  /// What it has in common with hits that a nemesis need not tell from it.
+  /// A key that groups similar hits, which the nemesis treats as one target, such as the function's package.
   package let kind: String
 }

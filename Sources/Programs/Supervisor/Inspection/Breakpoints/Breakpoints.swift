@@ -14,7 +14,7 @@ struct Breakpoints {
   var preempts: Bool { watch != nil }
   private var coverage: CoverageLog? { kernel.instruments.coverage }
 
-  /// Nil if nothing needs any.
+  /// Creates the breakpoints of a program; nil if neither preemption, failpoints nor coverage needs any.
   init?(of kernel: SimulatedKernel, for launch: Launch) {
     guard let host = kernel.host, !launch.isSetup else { return nil }
     let isDriver: Bool = launch.server?.1 == true
@@ -27,15 +27,17 @@ struct Breakpoints {
     guard hasOtherUse || hasRareFunctions, !isDriver || failpoints.hasMarks else { return nil }
   }
 
-  /// Whether anything but `rare-function` needs breakpoints.
+  /// Whether anything other than the automatic mark `rare-function` needs breakpoints.
   private var hasOtherUse: Bool { preempts || failpoints.hasMarks || coverage != nil }
 
+  /// Whether a thread's entries into functions count towards the mark `rare-function`.
+  ///
   /// A command beside the server, such as its admin tool, has had no boot, so all of its functions would be rare.
   private func countsRareFunctions(of thread: TracedThread) -> Bool {
     hasRareFunctions && thread.process.traits.command == nil
   }
 
-  /// Takes in the program that a thread has just executed, and its loader, which for musl is the C library.
+  /// Sets breakpoints in the program that a thread has just executed, and in its loader if that is musl's C library.
   func loadProgram(of thread: TracedThread) {
     thread.process.code = []
     let folder: String = "/proc/\(thread.identifier)"
@@ -68,7 +70,7 @@ struct Breakpoints {
 
   func beginTurn(of thread: TracedThread) { watch?.beginTurn(of: thread) }
 
-  /// Acts on a SIGTRAP; nil if that is the program's own.
+  /// Handles a thread's SIGTRAP at one of the supervisor's breakpoints; nil if the signal is the program's own.
   func hit(by thread: TracedThread, reaper: Reaper) -> Preemptor.Outcome? {
     thread.transferRegisters(.getRegisters)
     let (process, address) = (thread.process, thread.registers.breakpointAddress)
@@ -106,7 +108,9 @@ struct Breakpoints {
     return hits.isEmpty ? .goesOn : .isPreempted
   }
 
-  /// Otherwise each child of a forking server would inherit a spent breakpoint, and stop at it again.
+  /// Removes a breakpoint that is no longer needed from a process's parent too.
+  ///
+  /// Otherwise each child of a forking server would inherit it, and stop at it again.
   private func remove(
     from function: CodeFunction, of code: LoadedCode, inParentOf process: TracedProcess
   ) {
@@ -119,7 +123,10 @@ struct Breakpoints {
     code.remove(from: function, in: thread)
   }
 
-  /// Linux drops the handler of SIGTRAP if a breakpoint is hit while that is blocked, and copied code keeps ours.
+  /// Reports a SIGTRAP that the program has no handler for, since the supervisor's breakpoints may have caused it.
+  ///
+  /// Linux drops the handler if a breakpoint is hit while SIGTRAP is blocked, and code that a program copies keeps its
+  /// breakpoints.
   private func noteOwnTrap(of thread: TracedThread) {
     let caught: UInt64 = ProcessFile("status", of: thread.identifier).signalSets(["SigCgt"]).reduce(
       0, |)

@@ -3,22 +3,24 @@ import OrreryLinux
 
 /// A function of a program or library, at whose entry a breakpoint can stand.
 struct CodeFunction: Hashable {
-  /// The namespaces of the standard libraries of C++ and Rust, and what the linker adds.
+  /// The namespaces and names of functions that are not the program's own: the standard libraries of C++ and Rust, and
+  /// what the linker adds.
   private static let standard: Set<String> = [
     "std", "core", "alloc", "frame_dummy", "register_tm_clones", "deregister_tm_clones",
   ]
 
   let name: String
-  /// Go's import path, the outermost namespace, or the name of the file; nil for a language's runtime.
+  /// The function's package: Go's import path, the outermost namespace, or the file's name; nil for a language's
+  /// runtime.
   let package: String?
   let offset: Int
-  /// Its first eight bytes.
+  /// The first eight bytes of the function's code, from which a breakpoint is restored.
   let head: Int
-  /// Where it is written; only Go's table tells that.
+  /// The path of the function's source file; empty except in Go programs.
   var source: String = ""
   var line: Int = 0
 
-  /// Whether a scenario means it by a name, which may leave out packages and namespaces.
+  /// Whether a name in a scenario refers to this function; the name may leave out packages and namespaces.
   func answers(to wanted: String) -> Bool {
     guard name.hasSuffix(wanted) else { return false }
     return name.dropLast(wanted.count).last.map("./:".contains) ?? true
@@ -26,7 +28,7 @@ struct CodeFunction: Hashable {
 }
 
 extension CodeFunction {
-  /// `library` is nil for a part of a language's runtime.
+  /// Creates the function for an ELF symbol; `library` is the file's name, or nil for a part of a language's runtime.
   init(_ symbol: CodeFile.Symbol, in file: CodeFile, library: String?) {
     let path: [String] = Self.path(of: symbol.name)
     let isOwn: Bool = library != nil && !path[0].hasPrefix("_") && !Self.standard.contains(path[0])
@@ -54,7 +56,7 @@ extension CodeFunction {
     return path.isEmpty ? [symbol] : path
   }
 
-  /// The same in Rust's scheme v0; the names of traits and type arguments stay in it.
+  /// The identifiers of a name in Rust's mangling scheme v0, including those of traits and type arguments.
   private static func rustPath(of symbol: String) -> [String] {
     var (rest, path): (Substring, [String]) = (symbol.dropFirst(2).prefix { $0 != "." }, [])
     while let tag = rest.first {

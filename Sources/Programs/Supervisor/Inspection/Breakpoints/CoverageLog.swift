@@ -1,19 +1,21 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// A worker's side of `FunctionCoverage`; it watches only for the functions that none of its runs has reached.
+/// Writes the functions that a worker's runs reach to a file, from which `FunctionCoverage` collects them.
+///
+/// Only functions that none of its runs has reached get a breakpoint.
 package final class CoverageLog {
   private let path: String
   private var missing: [ObjectIdentifier: Set<Int>] = [:]
 
-  /// Nil unless the campaign that has started this worker collects coverage.
+  /// Creates the worker's log; nil unless the campaign that has started the worker collects coverage.
   package init?() {
     guard let folder = UserEnvironment.value(of: FunctionCoverage.variable) else { return nil }
     path = "\(folder)/\(getpid())"
   }
 
   #if os(Linux)
-  /// Their offsets, in no order.
+  /// The offsets of a file's own functions that no run of this worker has reached, in no order.
   func unreached(in table: FunctionTable) -> [Int] {
     guard !table.own.isEmpty else { return [] }
     if let known = missing[ObjectIdentifier(table)] { return Array(known) }
@@ -27,7 +29,7 @@ package final class CoverageLog {
     append([function], of: table, as: FunctionCoverage.reached)
   }
 
-  /// At once, since a worker may be killed at any time.
+  /// Appends a line for each function to the worker's file, unbuffered, since a worker may be killed at any time.
   private func append(_ functions: [CodeFunction], of table: FunctionTable, as kind: UInt8) {
     guard let file = Descriptor.open(path, flags: O_WRONLY | O_CREAT | O_APPEND) else {
       return

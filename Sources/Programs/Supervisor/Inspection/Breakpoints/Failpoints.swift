@@ -2,20 +2,24 @@
 import Determinism
 import OrreryDisk
 
-/// The functions at which one node reaches marks; it outlasts the node's crashes.
+/// Tracks at which functions' entries one node reaches marks, at which faults can be aimed; it outlasts the node's
+/// crashes.
 final class Failpoints {
   private struct File {
-    /// Both by the offset of a function: its marks, and the entries left until it reaches `rare-function`.
+    /// The names of the marks at each function, by its offset; `countdowns` has the entries left until it reaches
+    /// `rare-function`.
     var marks: [Int: [String]] = [:]
     var countdowns: [Int: Int] = [:]
   }
 
+  /// A rare function reaches its mark at a random one of its first entries, up to this many.
+  ///
   /// Recovery often calls the function in which a node has crashed, so the first entry alone would tell little.
   private static let mostEntries: UInt64 = 3
 
-  /// No fault strikes during the boot, and what runs then is not rare.
+  /// Whether the cluster's boot is over; no fault strikes before, and a function that runs before is not rare.
   var hasBooted: Bool = false
-  /// The marks whose functions none of its files has had.
+  /// The marks whose functions have not been found in any file that the node has loaded.
   private(set) var unresolved: [BreakpointPlan.Mark]
   let isAutomatic: Bool
   private let marks: [BreakpointPlan.Mark]
@@ -29,14 +33,14 @@ final class Failpoints {
 
   var hasMarks: Bool { !marks.isEmpty }
 
-  /// The offsets that need breakpoints, in no order.
+  /// The offsets of a file's functions that need breakpoints for marks, in no order.
   func offsets(in table: FunctionTable, withRare: Bool) -> [Int] {
     let file: File = files[ObjectIdentifier(table)] ?? survey(table)
     files[ObjectIdentifier(table)] = file
     return Array(file.marks.keys) + (withRare ? Array(file.countdowns.keys) : [])
   }
 
-  /// Counts an entry, and says whether the next one matters too.
+  /// Counts an entry into a function; returns the marks that it reaches, and whether its breakpoint is still needed.
   func enter(_ function: CodeFunction, of table: FunctionTable, withRare: Bool) -> (
     hits: [FailpointHit], stays: Bool
   ) {
@@ -80,7 +84,7 @@ final class Failpoints {
 }
 
 extension SimulatedKernel {
-  /// Reaches `file-change` if an operation has changed a name or a size.
+  /// Reaches the automatic mark `file-change` if a disk operation has changed a file's name or size.
   func reachFileChange(by operation: DiskOperation) {
     let deed: String
     switch operation.kind {

@@ -1,19 +1,21 @@
 import OrreryPlatform
 
-/// Collects the functions that the runs of workers reach, through a scratch folder.
+/// Collects which functions of the tested programs a campaign's workers reach, through files in a temporary folder.
 package final class FunctionCoverage {
   package struct Function {
     package let package: String
-    /// Its source file, or else the name of its binary, with line zero.
+    /// The function's source file, or if that is unknown the name of its binary, with line zero.
     package let source: String
     package let line: Int
     package let name: String
-    /// The groups of workers that have reached it.
+    /// The names of the groups of workers that have reached the function.
     package let groups: [String]
   }
 
   static let variable: String = "ORRERY_COVERAGE_FOLDER"
-  /// A line is one of these bytes, and then the fields of a function with tabs between them.
+  /// The first byte of a line in a worker's file, which says whether a function merely exists or was reached.
+  ///
+  /// The function's fields follow, separated by tabs.
   static let (known, reached): (UInt8, UInt8) = (UInt8(ascii: "-"), UInt8(ascii: "+"))
 
   private let folders: WorkingDirectories
@@ -29,7 +31,7 @@ package final class FunctionCoverage {
     setenv(Self.variable, groups[groups.count - 1].folder, 1)
   }
 
-  /// Every function of the programs that have run, in the order of packages and files.
+  /// Stops collecting, and returns every function of the programs that have run, in the order of packages and files.
   package func end() -> [Function] {
     unsetenv(Self.variable)
     var all: [String: [String]] = [:]

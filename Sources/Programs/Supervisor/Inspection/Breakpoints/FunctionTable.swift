@@ -6,7 +6,8 @@ import Synchronization
 
 /// The functions of one file, from Go's table, its ELF symbols, or its debug file.
 final class FunctionTable: Sendable {
-  /// Interpreters and the libraries of languages, by their names without versions.
+  /// The interpreters and language libraries, by their file names without versions, whose functions do not count as the
+  /// program's own.
   ///
   /// Their functions say nothing about the program, and some of them copy or check their own code.
   private static let runtimes: Set<Substring> = Set(
@@ -18,21 +19,22 @@ final class FunctionTable: Sendable {
   /// A stripped program with more dynamic symbols than this exports its own functions, and not only a few.
   private static let mostSymbolsOfStripped: Int = 200
   private static let known: Mutex<[FileIdentity: FunctionTable]> = Mutex([:])
-  /// A program that is copied to each node is another file in each run.
+  /// The tables by file name and checksum, since a program that is copied to each node has another inode in each run.
   private static let distinct: Mutex<[String: FunctionTable]> = Mutex([:])
 
   let name: String
   let isGo: Bool
   let functions: [CodeFunction]
-  /// The functions of the program itself, one for each entry.
+  /// The functions that belong to the program and not to a runtime or standard library, one for each entry address.
   let own: [CodeFunction]
-  /// Whether its code is searched for sites: that of any program, and of a library with symbols, but of no runtime.
+  /// Whether the file's code is searched for preemption sites: that of any program, and of a library with symbols, but
+  /// of no runtime.
   let isSearched: Bool
   let runtime: ManagedRuntime?
   private let knownSites: Mutex<SiteTable?> = Mutex(nil)
   let byOffset: [Int: CodeFunction]
 
-  /// Nil unless it is an ELF file.
+  /// Returns the cached or newly read table of a file; nil unless it is an ELF file.
   static func of(_ file: Descriptor, isProgram: Bool) -> FunctionTable? {
     let identity = FileIdentity(file.status)
     if let table = known.withLock({ $0[identity] }) { return table }
@@ -71,9 +73,10 @@ final class FunctionTable: Sendable {
     }
   }
 
-  /// A stripped library is taken for the system's; a stripped program counts if it exports much, as PostgreSQL does.
+  /// Reads a file's functions from its symbols or its debug file; `name` is nil for a part of a runtime.
   ///
-  /// `name` is nil for a part of a runtime.
+  /// Those of a stripped library count as the system's. Those of a stripped program count as its own if it exports
+  /// many, as PostgreSQL does.
   private static func symbols(of file: CodeFile, named name: String?, isProgram: Bool)
     -> [CodeFunction]
   {

@@ -3,10 +3,10 @@ import OrreryLinux
 
 /// Reads Go's `pclntab`, which a stripped program keeps, in the layouts of Go 1.2, 1.16, and 1.18 and later.
 struct GoFunctions {
-  /// A value that holds up to a distance from the entry of a function.
+  /// An entry of one of Go's pc-value tables: a value, and the distance from the function's entry up to which it holds.
   private typealias Run = (value: Int, end: Int)
 
-  /// The first elements of the standard library's import paths, and of what the compiler generates.
+  /// The first elements of the import paths of Go's standard library, and of what its compiler generates.
   private static let standard: Set<Substring> = Set(
     """
     archive bufio bytes cmp compress container context crypto database debug embed encoding errors expvar flag fmt \
@@ -16,20 +16,23 @@ struct GoFunctions {
 
   private let file: CodeFile
   private let start: Int
-  /// The size of an address in it.
+  /// The size in bytes of an address in the table of functions.
   private let width: Int
   private let count: Int
-  /// Where its tables begin; before 1.16 there are no compilation units, and all offsets count from the start.
+  /// The file offsets of the `pclntab`'s parts; before Go 1.16 there are no compilation units, and all count from its
+  /// start.
   private let (names, paths, values, records, index): (Int, Int, Int, Int, Int)
   private let units: Int?
 
-  /// Empty for any other program.
+  /// All functions of a Go program; empty for any other file.
   static func all(in file: CodeFile) -> [CodeFunction] {
     guard let (table, base) = find(in: file) else { return [] }
     return (0..<table.count).compactMap { table.function($0, from: base) }
   }
 
-  /// The line of an instruction; for one that is inlined from another file, the last line of its own function.
+  /// The source file and line of the instruction at an offset.
+  ///
+  /// For code inlined from another file it is the last line of the enclosing function before that.
   static func sourceLine(at offset: Int, in file: CodeFile) -> (file: String, line: Int)? {
     guard let (table, base) = find(in: file), let start = file.offset(of: base &+ table.word(0)),
       let position = (0..<table.count).last(where: {
@@ -68,7 +71,7 @@ struct GoFunctions {
     (units, index) = version == 0xfb ? (nil, start + 16) : (tables[1], tables[4])
   }
 
-  /// The address from which entries count; the header lacks it if it is relocated at run time.
+  /// The address to which the functions' entries are relative, which the header lacks if it is relocated at run time.
   ///
   /// A breakpoint at a wrong address would break the program, so many functions must begin with a stack check.
   private var base: Int? {
@@ -108,7 +111,9 @@ struct GoFunctions {
 
   private func firstValue(at reference: Int) -> Int { runs(at: reference, through: 0)[0].value }
 
-  /// A table of values by instruction has pairs of varints: a zigzag change of the value, from -1, and a length.
+  /// Decodes one of Go's pc-value tables up to a distance from the function's entry.
+  ///
+  /// The table has pairs of varints: a zigzag change of the value, which starts at -1, and a length.
   private func runs(at reference: Int, through distance: Int) -> [Run] {
     var next: Int = values &+ field(reference)
     func varint() -> Int {

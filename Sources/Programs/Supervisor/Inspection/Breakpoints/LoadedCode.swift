@@ -2,19 +2,19 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The code of a file in one process; a fork copies it together with the breakpoints in its memory.
+/// An executable or library as one process has loaded it, with the state of its breakpoints; a fork copies both.
 struct LoadedCode {
   let table: FunctionTable
   let addresses: Range<Int>
-  /// What is added to an offset to get its address.
+  /// What is added to an offset in the file to get its address in the process.
   let shift: Int
-  /// Nil without preemption.
+  /// The file's preemption sites; nil without preemption.
   var sites: SiteTable?
-  /// Whether the functions that have not run have breakpoints for `SiteWatch`.
+  /// Whether `SiteWatch` has set breakpoints at the entries of the file's functions that have not run yet.
   var isWatched: Bool = false
-  /// For how many more hits each armed site is watched, by its offset.
+  /// For each preemption site with a breakpoint, by its offset: for how many more hits it keeps that.
   var budgets: [Int: Int] = [:]
-  /// The armed sites that have no breakpoint until another thread can run.
+  /// The watched sites whose breakpoints are removed until another thread can run, since no race is possible before.
   var dormant: [CodeFunction] = []
 
   /// The function or site that may have a breakpoint at an address.
@@ -23,7 +23,8 @@ struct LoadedCode {
     return table.byOffset[offset] ?? sites?.entry(at: offset) ?? sites?.site(at: offset)?.code
   }
 
-  /// False if the library has been unloaded or the program has changed that code.
+  /// Whether a function's code in memory is still that of the file; false if the library was unloaded or the program
+  /// has changed it.
   func isIntact(at function: CodeFunction, in thread: TracedThread) -> Bool {
     let address: Int = shift + function.offset
     guard addresses.contains(address), let found: Int = thread.read(Pointer(address)) else {
@@ -37,7 +38,7 @@ struct LoadedCode {
     thread.overwriteCode(with: BreakpointCode.trap, at: shift + function.offset)
   }
 
-  /// Sets many at once, at ascending offsets.
+  /// Sets breakpoints at many functions with one write; their offsets must ascend.
   func plant(at functions: [CodeFunction], in thread: TracedThread) {
     let all: [CodeFunction] = functions.filter { addresses.contains(shift + $0.offset) }
     assert(zip(all, all.dropFirst()).allSatisfy { $0.offset <= $1.offset }, "the offsets ascend")
@@ -63,7 +64,7 @@ struct LoadedCode {
     for function in all { plant(at: function, in: thread) }
   }
 
-  /// For a process that leaves the supervisor.
+  /// Removes all breakpoints from this code, for a process that is handed over to a debugger.
   func removeAll(in thread: TracedThread) {
     for function in table.functions + (sites?.instructions ?? [])
     where thread.read(Pointer(shift + function.offset)) == BreakpointCode.trap

@@ -1,7 +1,7 @@
 package import OrreryTCP
 
 extension ServerHost {
-  /// The requests that have arrived since this was asked last.
+  /// Returns the requests that the node's programs have made to Orrery's control interface since the last call.
   package func takeControlCalls() -> [ControlCall] {
     #if os(Linux)
     if let host = self as? Host { return host.stack.control.takeCalls() }
@@ -9,7 +9,7 @@ extension ServerHost {
     return []
   }
 
-  /// Whether a fault of a connection still waits for its chance here.
+  /// Whether a one-time connection fault is set up on this node and has not struck yet.
   package var hasArmedFault: Bool {
     #if os(Linux)
     if let host = self as? Host {

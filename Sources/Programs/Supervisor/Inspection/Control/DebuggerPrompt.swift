@@ -1,10 +1,11 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// Answers the prompt of Python's debugger in a server: from the `TestConsole`, and without one with `c`.
+/// Answers the prompt of Python's debugger in a server: with what the user types if there is a `TestConsole`, and
+/// otherwise with `c`.
 ///
-/// Nothing is loaded into the program, so any Python will do, and a run is the same with a console and without
-/// until the user types something else.
+/// Nothing is loaded into the program, so any Python will do, and a run is the same with a console and without until
+/// the user types something else.
 struct DebuggerPrompt {
   private static let prompts: [[UInt8]] = [Array("(Pdb) ".utf8), Array("(Pdb)) ".utf8)]
   private static let continuations: [String] = ["c\n", "cont\n", "continue\n"]
@@ -14,7 +15,8 @@ struct DebuggerPrompt {
   private var askers: [ObjectIdentifier] = []
   /// What the node has logged since the last answer; kept only for a console.
   private var unshown: [UInt8] = []
-  /// Whether the last answer has kept the debugger in charge, which has other prompts too.
+  /// Whether the user's last command left the debugger active, in which case any output that ends with a space is a
+  /// prompt.
   private var isInSession: Bool = false
 
   mutating func note(_ bytes: [UInt8], loggedBy thread: TracedThread, hasConsole: Bool) {
@@ -28,7 +30,8 @@ struct DebuggerPrompt {
     if unshown.count > 2 * Self.mostShown { unshown.removeFirst(Self.mostShown) }
   }
 
-  /// The line that a thread reads from its stdin; nil unless it has prompted for one.
+  /// Returns the command for a thread that reads its stdin after a debugger's prompt; nil if the thread has printed
+  /// none.
   mutating func answer(to thread: TracedThread, on node: String, hasConsole: Bool) -> [UInt8]? {
     guard let index = askers.firstIndex(of: ObjectIdentifier(thread)) else { return nil }
     askers.remove(at: index)
@@ -44,7 +47,7 @@ struct DebuggerPrompt {
     return Array(line.utf8)
   }
 
-  /// Whatever follows the line in a pipe is for a later prompt.
+  /// Reads one line from Orrery's stdin, byte by byte so that later lines stay for later prompts; nil at its end.
   private static func typedLine() -> String? {
     var (line, byte): ([UInt8], UInt8) = ([], 0)
     while OrreryPlatform.read(STDIN_FILENO, &byte, 1) == 1 {

@@ -3,7 +3,9 @@ import OrreryLinux
 import OrreryPlatform
 
 extension SimulatedKernel {
-  /// Call when the program is quiescent.
+  /// Records in the program's step whether it is stuck, and any cycle of threads that wait for each other's locks.
+  ///
+  /// Call it when no thread can run.
   func noteDeadlocks() {
     guard host != nil else { return }
     streams.step.isStuck = table.isStuck
@@ -14,15 +16,15 @@ extension SimulatedKernel {
 }
 
 extension ProcessTable {
-  /// Whether only a signal from outside could wake a thread; a shell may wait for the program.
+  /// Whether every thread waits for ever on a futex or for a child, so that only a signal from outside could wake one.
   var isStuck: Bool {
     threads.allSatisfy { $0.endlessWaiter != nil || $0.awaitsChild }
       && threads.first { $0.endlessWaiter != nil }.map { !mayAct(besides: $0) } == true
   }
 
-  /// Threads of which each waits for a lock of the next.
+  /// A cycle of threads of which each waits for a lock that the next holds; nil if there is none.
   ///
-  /// One alone is none: some programs lock a mutex twice in order to wait until another thread unlocks it.
+  /// One thread alone is no cycle: some programs lock a mutex twice in order to wait until another thread unlocks it.
   fileprivate var lockCycle: [TracedThread]? {
     var owners: [pid_t: TracedThread] = [:]
     for thread in threads {
@@ -48,7 +50,7 @@ extension ProcessTable {
 }
 
 extension TracedThread {
-  /// Nil unless it waits on a futex without a timeout.
+  /// The thread's entry in a futex's queue; nil unless it waits there without a timeout.
   var endlessWaiter: FutexQueues.Waiter? {
     guard case .futex(let waiter) = wait, !isRunning, call?.deadline == nil else { return nil }
     return waiter

@@ -2,10 +2,11 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Names the calls on the stacks of one process, and its variables.
+/// Unwinds the stacks of one process's threads into function names and source lines, and names its global variables.
 final class StackReader {
   private static let mostFrames: Int = 64
-  /// What the standard libraries and the sanitizers link into a program.
+  /// The prefixes of the names of functions that standard libraries and sanitizers link into a program, which stacks
+  /// leave out.
   private static let foreignNames: [String] = [
     "_", "std::", "core::", "alloc::", "pthread_", "sem_", "start_thread", "do_futex_wait",
   ]
@@ -17,7 +18,7 @@ final class StackReader {
 
   private let root: String
   private let code: [Mapping]
-  /// By address, since the threads of a pool have the same stacks.
+  /// The frames already looked up, by return address, since the threads of a pool have the same stacks.
   private var known: [Int: [ThreadPlace.Frame]] = [:]
 
   init(of thread: TracedThread) {
@@ -45,7 +46,7 @@ final class StackReader {
     return found
   }
 
-  /// The global variable around an address, and how far into it that lies.
+  /// The name of the global variable that contains an address, and the address's offset in it.
   func variable(at address: Int) -> (name: String, distance: Int)? {
     // The data of a file follow its code, and the last of them are anonymous memory.
     guard let part = code.last(where: { $0.addresses.lowerBound <= address }),
@@ -76,7 +77,9 @@ final class StackReader {
     return ThreadPlace.Frame(function: name, source: frame.source.map { "\($0.file):\($0.line)" })
   }
 
-  /// Without a compiler's suffix, as in `.part.0`; what C++ declares within a function is called `local`.
+  /// Demangles a symbol and drops a compiler's suffix such as `.part.0`.
+  ///
+  /// What C++ declares within a function is named by the word in `local`.
   private static func readable(_ symbol: String, local: String) -> String {
     if symbol.hasPrefix("_ZZ") {
       return readable("_Z" + symbol.dropFirst(2).drop { $0 == "Z" }, local: local) + "::" + local

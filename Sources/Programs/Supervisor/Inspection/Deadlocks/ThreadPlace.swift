@@ -5,7 +5,7 @@ import OrreryPlatform
 package struct ThreadPlace: Sendable {
   package struct Frame: Sendable, Equatable {
     package let function: String
-    /// The file and the line.
+    /// The frame's source position as `FILE:LINE`, if that is known.
     package let source: String?
 
     package init(function: String, source: String?) {
@@ -13,13 +13,14 @@ package struct ThreadPlace: Sendable {
     }
   }
 
-  /// Such as `thread 2`.
+  /// The thread's name in a report, such as `thread 2`.
   package let name: String
-  /// Those of the program's own code, the innermost first.
+  /// The thread's stack frames that lie in the program's own code, the innermost first.
   package let frames: [Frame]
-  /// What follows "waits", such as `for the mutex journal, which thread 3 holds`.
+  /// What the thread waits for, as the words after "waits", such as `for the mutex journal, which thread 3 holds`.
   package let wait: String
-  /// False if it only sleeps, or waits for others to end, which tells no hang from another.
+  /// Whether the thread is blocked; false if it only sleeps or waits for others to end, which says nothing about a
+  /// hang's cause.
   package let isBlocked: Bool
 
   package init(name: String, frames: [Frame], wait: String, isBlocked: Bool) {
@@ -28,7 +29,8 @@ package struct ThreadPlace: Sendable {
 }
 
 extension ServerHost {
-  /// Those of all threads that wait; it reads symbols, so it is for findings only.
+  /// Where each waiting thread of the node's program stands; this reads symbols and is slow, so it is for findings
+  /// only.
   package var places: [ThreadPlace] {
     #if os(Linux)
     if let table = (self as? Host)?.program?.kernel.table {
@@ -54,7 +56,7 @@ extension ProcessTable {
     }
   }
 
-  /// `pthread_join` waits on the word that has the thread's ID.
+  /// The thread that `thread` waits for in `pthread_join`, which waits on the futex word that holds that one's ID.
   private func joined(by thread: TracedThread) -> TracedThread? {
     guard let waiter = thread.endlessWaiter, !waiter.futex.isPrivate else { return nil }
     return sibling(of: thread, knownToLibraryAs: waiter.expected)

@@ -1,27 +1,27 @@
-/// Serves gdb's remote protocol for one node of a run, which stays the same run.
+/// Lets gdb debug one node of a run through its remote protocol, without changing the run.
 package final class Debugger {
-  /// What the user should hear; it comes on the thread of the run, where no clock may be read.
+  /// An event to tell the user about; it is delivered on the thread of the run, where no clock may be read.
   package enum News {
     /// The run stands still until gdb connects.
     case waits(node: String, program: String)
     case refusedWrite
     case detached
-    /// The listener must end the process, and may read clocks.
+    /// The user has killed the program in gdb; the listener must end Orrery's process, and may read clocks.
     case killed
   }
 
-  /// Nil for whichever runs first.
+  /// The name of the node to debug; nil for whichever runs first.
   let node: String?
-  /// The name of the process; without it, the node's server is stopped once the boot is over.
+  /// The name of the process to debug; if nil, the node's server is stopped once the boot is over.
   let program: String?
-  /// Nothing is stopped before this is set.
+  /// Whether the run has come to where debugging should begin; no process is stopped before this is set.
   package var isDue: Bool = false
   package var listener: (News) -> Void = { _ in }
   package internal(set) var hasStopped: Bool = false
-  /// What `target remote` takes, and a file of gdb's commands that ends with that.
+  /// The path of the Unix socket for gdb's `target remote`; `script` is a file of gdb commands that connects to it.
   package let socket: String
   package let script: String
-  /// Only the user can enter it.
+  /// The temporary folder of the socket and the script, which only the user can enter.
   private let folder: WorkingDirectories
   #if os(Linux)
   private(set) var stub: GDBStub?

@@ -6,18 +6,18 @@ import OrreryPlatform
 /// Lets gdb read a node's files, in its image or layer too, and its memory as it would be without the supervisor.
 struct GDBFiles {
   private static let mostOpen: Int = 512
-  /// The errors of gdb's protocol.
+  /// The replies of gdb's file protocol for `ENOENT`, `EBADF`, `EINVAL` and `EROFS`.
   private static let (missing, unopened, invalid, readOnly): (String, String, String, String) = (
     "F-1,2", "F-1,9", "F-1,16", "F-1,1e"
   )
 
-  /// By their numbers; only ever looked up.
+  /// The files that gdb has opened, by descriptor; the dictionary is never iterated.
   private var opened: [Int: Descriptor] = [:]
   private var code: (thread: pid_t, parts: [Mapping])?
 
   mutating func forgetMappings() { code = nil }
 
-  /// The bytes up to the first that cannot be read.
+  /// Reads a range of a thread's memory for gdb, up to the first byte that cannot be read.
   ///
   /// Code comes from its file, which has none of the supervisor's patches.
   mutating func memory(_ range: Range<Int>, of thread: TracedThread) -> [UInt8] {
@@ -47,7 +47,7 @@ struct GDBFiles {
     return Array(UnsafeRawBufferPointer(start: own + offset, count: count))
   }
 
-  /// Answers what follows `vFile:`, with text and binary data.
+  /// Answers one of gdb's `vFile:` requests to open, read or close a file; returns the reply's text and binary data.
   mutating func answer(_ request: Substring, as thread: TracedThread) -> (String, [UInt8]) {
     let verb: Substring = request.prefix { $0 != ":" }
     let arguments: Substring = request.dropFirst(verb.count + 1)
@@ -83,7 +83,7 @@ struct GDBFiles {
     return "F" + String(file.number, radix: 16)
   }
 
-  /// Only regular files: to open a pipe or a device would show in the run.
+  /// Opens a file for gdb as a thread sees it, but only a regular one: opening a pipe or a device would affect the run.
   private static func open(_ path: String, as thread: TracedThread) -> Descriptor? {
     let folder: String = "/proc/\(thread.identifier)"
     guard path != thread.executable else { return .open(folder + "/exe", flags: O_RDONLY) }

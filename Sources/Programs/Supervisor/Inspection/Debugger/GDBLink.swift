@@ -5,7 +5,8 @@ import OrreryPlatform
 /// The one connection to gdb, and the framing of its packets.
 final class GDBLink {
   static let longestPacket: Int = 0x10000
-  /// With these gdb says why it cannot write; the stub refuses that anyway.
+  /// The commands that gdb runs at its start; they turn writes off, so that gdb itself explains why the stub refuses
+  /// them.
   private static let settings: String = """
     set may-write-memory off
     set may-write-registers off
@@ -54,7 +55,7 @@ final class GDBLink {
 
   func close() { (listener, peer, input) = (nil, nil, []) }
 
-  /// Whether Ctrl-C has come; it does not wait, and leaves a packet unread.
+  /// Whether gdb has sent Ctrl-C; this does not wait, and leaves any packet unread.
   func takeInterruption() -> Bool {
     while input.first != Self.start, !input.isEmpty || peer?.ready(for: POLLIN) ?? 0 != 0 {
       if input.isEmpty {
@@ -87,7 +88,7 @@ final class GDBLink {
     return nil
   }
 
-  /// Sends some text, and binary data after it.
+  /// Sends gdb a packet with some text, followed by binary data that is escaped as the protocol requires.
   func send(_ text: String, _ data: ArraySlice<UInt8> = []) {
     var body: [UInt8] = Array(text.utf8)
     for byte in data {

@@ -2,7 +2,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The answers to gdb's packets. Nothing that they do can change the run.
+/// The answers to gdb's packets, none of which can change the run.
 extension GDBStub {
   private static let features: String = """
     PacketSize=\(String(GDBLink.longestPacket, radix: 16));QStartNoAckMode+;QPassSignals+;multiprocess+;swbreak+;\
@@ -10,7 +10,7 @@ extension GDBStub {
     """
   private static let failure: String = "E01"
 
-  /// Answers a packet; true if the run goes on.
+  /// Answers one of gdb's packets, and returns true if the packet lets the run go on.
   func answer(_ packet: Substring) -> Bool {
     guard let current = thread(selected) else { return true }
     if let actions = ["c", "s"].contains(packet) ? packet : packet.after("vCont;") {
@@ -35,7 +35,7 @@ extension GDBStub {
     return false
   }
 
-  /// An empty reply says that a packet is not supported.
+  /// The reply to a packet that does not resume the run; an empty reply says that the packet is not supported.
   private func reply(to packet: Substring, about current: TracedThread) -> String {
     let rest: Substring = packet.dropFirst()
     switch packet.first {
@@ -75,7 +75,7 @@ extension GDBStub {
     }
   }
 
-  /// One thread, or none for "any" and "all"; nil if there is no such thread.
+  /// Parses a thread ID of gdb's protocol into one thread, or none for "any" and "all"; nil if there is no such thread.
   private func threads(named text: Substring) -> [pid_t]? {
     let number: Substring =
       text.hasPrefix("p") ? text.drop { $0 != "." }.dropFirst() : text
@@ -83,7 +83,7 @@ extension GDBStub {
     return pid_t(number, radix: 16).flatMap(thread).map { [$0.virtualIdentifier] }
   }
 
-  /// Takes the actions of `vCont`; false if they are malformed.
+  /// Records the continue and step actions of a `vCont` packet; returns false if they are malformed.
   private func resume(by actions: Substring) -> Bool {
     var next: Order = Order(shown: [])
     var hasOwnSignal: Bool = false
@@ -134,7 +134,7 @@ extension GDBStub {
     return "OK"
   }
 
-  /// Answers `OBJECT:read:ANNEX:OFFSET,LENGTH`.
+  /// Answers a `qXfer` packet, whose words are `OBJECT:read:ANNEX:OFFSET,LENGTH`, with a part of the object.
   private func transfer(_ words: [Substring], of current: TracedThread) {
     guard words.count == 4, words[1] == "read", let whole = object(words[0], of: current) else {
       return link.send("")
@@ -146,7 +146,9 @@ extension GDBStub {
     link.send(part.endIndex < whole.count ? "m" : "l", part)
   }
 
-  /// gdb finds the libraries by itself, through the auxiliary vector and the loader's list.
+  /// The whole of an object that `qXfer` reads, such as the list of threads; nil for an unsupported one.
+  ///
+  /// No list of libraries is offered, since gdb finds those through the auxiliary vector.
   private func object(_ kind: Substring, of current: TracedThread) -> [UInt8]? {
     switch kind {
     case "features": return Array(DebuggerRegisters.targetDescription.utf8)
@@ -169,7 +171,7 @@ extension GDBStub {
 }
 
 extension Substring {
-  /// What follows a prefix; nil if it has another.
+  /// The rest of this text after a prefix; nil if it does not begin with that.
   fileprivate func after(_ prefix: String) -> Substring? {
     hasPrefix(prefix) ? dropFirst(prefix.count) : nil
   }

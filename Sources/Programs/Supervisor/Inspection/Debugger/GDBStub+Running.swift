@@ -2,18 +2,18 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Breakpoints and steps, below the tracer, which hears of none of them.
+/// Implements gdb's breakpoints and single steps, hidden from the tracer.
 ///
-/// gdb's breakpoints are in memory only while a thread runs its own code: each stop and each system call lifts them.
-/// So no fork inherits one, and the supervisor never reads or overwrites one. Where the supervisor has a breakpoint
-/// too, that comes first, and gdb stops when the instruction is really about to run.
+/// gdb's breakpoints are in memory only while a thread runs its own code: each stop and each system call lifts them. So
+/// no fork inherits one, and the supervisor never reads or overwrites one. Where the supervisor has a breakpoint too,
+/// that comes first, and gdb stops when the instruction is really about to run.
 extension GDBStub {
-  /// What has been set up for the thread that runs.
+  /// The breakpoints, watchpoints and single step that are set up for gdb in the running thread, until its next stop.
   struct Instrumentation {
     var planted: [(address: Int, code: BreakpointCode.Unit)] = []
     var watched: [Watchpoint] = []
     var isStep: Bool = false
-    /// Its mask of signals, if SIGTRAP had to be unblocked; see `Stepper`.
+    /// The thread's original signal mask, if SIGTRAP had to be unblocked for a single step.
     var mask: UInt64?
   }
 
@@ -25,7 +25,7 @@ extension GDBStub {
     order.step?.thread == thread.virtualIdentifier
   }
 
-  /// Takes the place of `TracedThread.proceed`.
+  /// Resumes a thread that gdb debugs, in place of `TracedThread.proceed`, with gdb's breakpoints or step set up.
   func resume(_ thread: TracedThread, with signal: Int32) {
     let isInCall: Bool = thread.isInCall
     if signal != 0 {
@@ -72,7 +72,8 @@ extension GDBStub {
     if !watchpoints.isEmpty { Watchpoint.arm(watchpoints, in: thread.identifier) }
   }
 
-  /// Undoes what was set up; returns the reason for a stop if a watchpoint has trapped.
+  /// Removes gdb's breakpoints and watchpoints from a stopped thread; returns the stop's reason if a watchpoint has
+  /// trapped.
   private func lift(from thread: TracedThread) -> String? {
     defer { instrumentation = Instrumentation() }
     for (address, code) in instrumentation.planted
@@ -86,7 +87,8 @@ extension GDBStub {
     }
   }
 
-  /// Looks at a report while a thread runs; true if that was only for gdb, and the thread runs again.
+  /// Handles a stop of the running thread that was caused only for gdb, and resumes the thread; false for any other
+  /// report.
   func takes(_ report: Reaper.Report, of thread: TracedThread) -> Bool {
     guard report.thread == thread.identifier, report.isStop else { return false }
     let before: Instrumentation = instrumentation
@@ -112,7 +114,8 @@ extension GDBStub {
     return true
   }
 
-  /// Call before a single step of the supervisor's own.
+  /// Lets gdb's breakpoints and watchpoints act during a single step that the supervisor makes itself; call it before
+  /// the step.
   func beginStep(of thread: TracedThread) {
     if isShown(thread), !isStepping(thread), !thread.isInCall,
       breakpoints.contains(thread.programCounter)
@@ -130,7 +133,8 @@ extension GDBStub {
 }
 
 extension TracedThread {
-  /// Its registers now; `registers` belongs to the tracer.
+  /// The thread's current registers, read and written through ptrace, since the copy in `registers` belongs to the
+  /// tracer.
   fileprivate var realRegisters: Registers {
     get {
       var values: Registers = Registers()
@@ -140,7 +144,7 @@ extension TracedThread {
     set { newValue.store(in: identifier) }
   }
 
-  /// The address of its next instruction.
+  /// The address of the thread's next instruction.
   var programCounter: Int { realRegisters.instruction }
 
   fileprivate var signalCode: Int32 {

@@ -22,11 +22,11 @@ final class GDBStub {
   var order: Order = Order()
   var breakpoints: Set<Int> = []
   var watchpoints: [Watchpoint] = []
-  /// By gdb's numbers: the signals that it does not want to hear of, and the last that it has.
+  /// The signals that gdb does not want to stop at, in gdb's own numbering.
   var passedSignals: [Int] = []
   var lastSignal: Int = 0
   var instrumentation: Instrumentation = Instrumentation()
-  /// The ID of gdb's process, and of the thread that it reads.
+  /// The virtual process ID under which gdb knows the process that it debugs.
   private(set) var identifier: pid_t = 0
   var selected: pid_t = 0
   private(set) var stopReply: String = ""
@@ -54,13 +54,15 @@ final class GDBStub {
     "p\(String(identifier, radix: 16)).\(String(thread.virtualIdentifier, radix: 16))"
   }
 
-  /// Call before any program runs, when all threads are stopped.
+  /// Attaches gdb to a process if that is due, and lets it interrupt; call it before a program runs, while all threads
+  /// are stopped.
   func willRun(_ kernel: SimulatedKernel, watchedBy watchdog: Watchdog) {
     choose(in: kernel, watchedBy: watchdog)
     if let thread = threads.first { attend(to: thread) }
   }
 
-  /// A process that calls exec leaves gdb, unless it is the only one there.
+  /// Notes a process's exec, which detaches it from gdb unless it is the only one there, and may start the process that
+  /// gdb waits for.
   func noteExec(of thread: TracedThread, in kernel: SimulatedKernel, watchedBy watchdog: Watchdog) {
     if thread.process.debugger.take() != nil, threads.isEmpty {
       adopt(thread, in: kernel, watchedBy: watchdog)
@@ -116,7 +118,8 @@ final class GDBStub {
     if identifier == 0 { identifier = threads.first?.process.virtualIdentifier ?? 0 }
   }
 
-  /// Stops for whatever does not come from the code of a thread.
+  /// Stops the run for gdb if there is a reason besides breakpoints and steps: a new program, Ctrl-C, or the end of the
+  /// shown thread.
   func attend(to thread: TracedThread) {
     let shown: TracedThread? = order.shown.map { $0.compactMap(self.thread).first } ?? thread
     if hasNewImage {
@@ -170,7 +173,7 @@ final class GDBStub {
     (isOver, files) = (true, GDBFiles())
   }
 
-  /// gdb has numbers of its own.
+  /// Translates a Linux signal number into the number that gdb's protocol uses for that signal.
   static func number(ofSignal signal: Int32) -> Int {
     let classic: [Int] = [
       0, 1, 2, 3, 4, 5, 6, 10, 8, 9, 30, 11, 31, 13, 14, 15, 143, 20, 19, 17, 18, 21, 22, 16, 24,
@@ -181,7 +184,7 @@ final class GDBStub {
 }
 
 extension TracedThread {
-  /// The path of its program on its node.
+  /// The path of the thread's executable, as its node sees it.
   var executable: String? { FileTree.link(at: "/proc/\(identifier)/exe") }
 }
 #endif

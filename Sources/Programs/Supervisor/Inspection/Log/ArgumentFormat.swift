@@ -8,11 +8,11 @@ enum ArgumentFormat: Sendable {
   case path
   /// A list of strings that a null pointer ends.
   case words
-  /// What a call takes; the next argument has the length of a buffer, or the number of vectors.
+  /// Data that a call sends; the next argument has the buffer's length, or the number of vectors.
   case sent, sentVectors, sentMessage
   case socketAddress, timeSpec, timeValue, timerSetting, interest
   case futexOperation, futexValue, futexTimeout
-  /// What a call gives.
+  /// Data that a call returns, which is shown once the call has ended.
   case received, receivedVectors, receivedMessage
   case returnedAddress, returnedTime, status, pollRequests, events
 }

@@ -7,16 +7,16 @@ import OrreryTCP
 
 /// Puts the arguments of one call into words, much as strace does.
 struct ArgumentText {
-  /// The bytes that are shown of a buffer, and the items of a list.
+  /// How many bytes of a buffer, and how many items of a list, the call log shows.
   private static let (mostBytes, mostItems): (Int, Int) = (64, 16)
 
   let thread: TracedThread
-  /// As they were when the call was trapped.
+  /// The thread's registers as they were when the call was trapped.
   let registers: Registers
   let table: ProcessTable
   let launch: Launch
 
-  /// An argument when the call begins.
+  /// Formats the call's argument at an index as it is when the call begins.
   func text(_ format: ArgumentFormat, at index: Int) -> String {
     let (value, int) = (registers[index], Int32(truncatingIfNeeded: registers[index]))
     let text: String? =
@@ -52,7 +52,7 @@ struct ArgumentText {
     return text ?? (value == 0 ? "NULL" : "0x" + String(UInt(bitPattern: value), radix: 16))
   }
 
-  /// What a call that has succeeded has put there; nil for an argument that it only reads.
+  /// Formats what a successful call has written to its argument at an index; nil for an argument that it only reads.
   func text(_ format: ArgumentFormat, at index: Int, after result: Int) -> String? {
     let value: Int = registers[index]
     return switch format {
@@ -83,13 +83,15 @@ struct ArgumentText {
       ?? table.virtualIdentifier(ofProcess: identifier)
   }
 
-  /// A negative ID has that of a thread or process in it.
+  /// The name of a clock ID; a negative one encodes the thread or process whose processor time it measures.
   private func clock(_ identifier: Int32) -> String {
     identifier < 0
       ? "CPU clock of \(virtual(~(identifier >> 3)))" : ConstantNames.clocks[Int(identifier)]
   }
 
-  /// `pthread_join` and robust mutexes wait on a word with a real thread ID; a small value is rather a count.
+  /// Formats the value of a futex call, showing a real thread ID in it as the virtual one.
+  ///
+  /// `pthread_join` and robust mutexes wait on such a word; a small value is more likely a count.
   private func futexValue(_ value: Int32) -> String {
     let owner: pid_t = value & FutexQueues.LockWord.owner
     guard waits, owner > 300, virtual(owner) != owner else { return String(value) }
@@ -200,8 +202,8 @@ struct ArgumentText {
 }
 
 extension Launch {
-  /// Puts `$TMPDIR` in place of the directory of a Maelstrom node, whose name differs from run to run,
-  /// and masks the secrets of a server.
+  /// Makes bytes fit for the call log: masks a server's secrets, or replaces a Maelstrom node's random directory by
+  /// `$TMPDIR`.
   func steadying(_ bytes: [UInt8]) -> [UInt8] {
     server == nil ? bytes.replacing(directory.utf8, with: "$TMPDIR".utf8) : secrets.masking(bytes)
   }

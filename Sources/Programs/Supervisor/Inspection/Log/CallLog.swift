@@ -1,13 +1,13 @@
 /// Receives the trapped calls and the log lines of supervised programs.
 package struct CallLog {
-  /// A call, a signal, a birth or a death; or a line that the program has logged.
+  /// One line of the call log: a system call, a signal, a thread's start or end, or a line that the program has logged.
   package struct Line: Sendable {
     package let node: String
-    /// Whether it is of the `setup` command of a real server, which has a clock of its own.
+    /// Whether the line comes from a real server's `setup` command, which has a clock of its own.
     package let isOfSetup: Bool
-    /// On the clock of the node's programs.
+    /// When the line was written, on the clock of the node's programs.
     package let time: RawInstant
-    /// The virtual ID; nil for a log line.
+    /// The virtual ID of the thread that the line is about; nil for a line that the program has logged.
     package let thread: Int32?
     package let text: String
 
@@ -16,7 +16,7 @@ package struct CallLog {
       (self.time, self.thread, self.text) = (time, thread, text)
     }
 
-    /// The line as it is printed, with the seconds since an instant.
+    /// Formats the line for printing, with its time as the seconds since `origin`.
     package func text(since origin: RawInstant) -> String {
       let stamp: String = isOfSetup ? "setup" : CallLog.seconds(of: time - origin)
       return "\(stamp) \(thread.map { "[\($0)] " } ?? "")\(text)"
@@ -26,16 +26,16 @@ package struct CallLog {
   private let node: String?
   let take: (Line) -> Void
 
-  /// Hands over the lines of one node, or of all, on the thread of the run.
+  /// Creates a log that passes the lines of one node, or of all if that is nil, to `take` on the thread of the run.
   package init(of node: String?, take: @escaping (Line) -> Void) {
     self.node = node
     self.take = take
   }
 
-  /// Nil if it is about another node.
+  /// This log if it wants the lines of the named node, and otherwise nil.
   func covering(_ name: String) -> CallLog? { node ?? name == name ? self : nil }
 
-  /// Nanoseconds as seconds, cut to some digits after the point.
+  /// Formats nanoseconds as seconds, cut to some digits after the point.
   package static func seconds(of time: RawDuration, digits: Int = 6) -> String {
     let fraction: Substring = "\(1_000_000_000 + time.magnitude % 1_000_000_000)".dropFirst()
     return "\(time < 0 ? "-" : "")\(time.magnitude / 1_000_000_000).\(fraction.prefix(digits))"

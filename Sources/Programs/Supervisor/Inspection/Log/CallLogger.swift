@@ -7,7 +7,7 @@ import OrreryPlatform
 ///
 /// A listener may read a clock, which traps while threads run, so lines wait until the program's step ends.
 final class CallLogger {
-  /// A call that has begun.
+  /// A system call that has begun and whose line is not complete yet.
   private struct Entry {
     let row: SystemCall
     let registers: Registers
@@ -20,7 +20,7 @@ final class CallLogger {
   private let listener: CallLog
   private let table: ProcessTable
   private let clock: VirtualClock
-  /// By the real ID of their thread; only ever looked up.
+  /// The unfinished calls by the real ID of their thread; the dictionary is never iterated.
   private var entries: [pid_t: Entry] = [:]
   private var lines: [CallLog.Line] = []
 
@@ -28,7 +28,7 @@ final class CallLogger {
     (self.launch, self.listener, self.table, self.clock) = (launch, listener, table, clock)
   }
 
-  /// Notes what a call takes, before the kernel or another thread changes it.
+  /// Records the arguments of a call that begins, before the kernel or another thread changes them.
   func begin(_ row: SystemCall, of thread: TracedThread) {
     guard !thread.isRetrying || entries[thread.identifier] == nil else { return }
     let text: ArgumentText = text(of: thread, registers: thread.registers)

@@ -5,7 +5,7 @@ import OrreryTCP
 
 /// The names of Linux's constants, for the call log.
 enum ConstantNames {
-  /// Names with consecutive values; a dash stands for a value without one.
+  /// A table of the names of consecutive values from zero; a dash stands for a value without a name.
   struct List {
     let names: [Substring]
 
@@ -66,7 +66,7 @@ enum ConstantNames {
     (O_CLOEXEC, "O_CLOEXEC"),
   ]
 
-  /// epoll has the same bits as `poll`.
+  /// The names of the event bits of `poll`, which epoll shares.
   static let events: [(bits: Int32, name: String)] = [
     (POLLIN, "POLLIN"), (POLLPRI, "POLLPRI"), (POLLOUT, "POLLOUT"), (POLLERR, "POLLERR"),
     (POLLHUP, "POLLHUP"), (POLLNVAL, "POLLNVAL"), (Socket.peerHasClosed, "POLLRDHUP"),

@@ -6,7 +6,7 @@ import OrreryPlatform
 package final class SpooledLines: Sequence {
   private let file: UnsafeMutablePointer<FILE>
 
-  /// Nil if no such file can be made.
+  /// Creates the temporary file; nil if that fails.
   package init?() {
     guard let file = tmpfile() else { return nil }
     self.file = file

@@ -1,13 +1,13 @@
 #if os(Linux)
 import OrreryLinux
 
-/// What a register can stand for.
+/// A type as which a handler can read an argument of a system call from its register.
 protocol CallArgument {
   init(register: Int)
 }
 
 extension CallArgument where Self: FixedWidthInteger {
-  /// The upper half of a C `int` is undefined.
+  /// Takes the low bits of a register, since the upper half of an argument of the C type `int` is undefined.
   init(register: Int) { self.init(truncatingIfNeeded: register) }
 }
 
@@ -15,11 +15,11 @@ extension Int: CallArgument {}
 extension Int32: CallArgument {}
 extension UInt32: CallArgument {}
 
-/// A trapped call: its thread, its arguments, and the kernel that it acts on.
+/// A trapped system call: its thread, its arguments, and the simulated kernel that it acts on.
 ///
-/// It owns nothing, so the end of a call that is left with its thread may keep it.
+/// It owns neither, so a closure that is stored in the thread may keep it without a reference cycle.
 struct CallContext {
-  /// An argument of the C type `int` that a handler may replace.
+  /// An argument of the C type `int` together with its index, so that a handler can replace it.
   struct Slot {
     let index: Int
     let value: Int32
@@ -30,15 +30,16 @@ struct CallContext {
 
   var name: String { thread.call?.row.name ?? "" }
 
-  /// An argument, from zero, as the type that the handler asks for.
+  /// The call's argument at an index from zero, as the type that the handler asks for.
   subscript<Value: CallArgument>(index: Int) -> Value { Value(register: thread.registers[index]) }
 
   func slot(_ index: Int) -> Slot { Slot(index: index, value: self[index]) }
 
-  /// The address in an argument, and the length in the next.
+  /// The buffer whose address is the call's argument at an index, and whose length is the next argument.
   func buffer(_ index: Int) -> IOVector { IOVector(base: self[index], length: self[index + 1]) }
 
-  /// Where a socket's address goes, and in the next argument its length.
+  /// The buffer for a socket address that the call returns: the argument at an index, with its length's pointer in the
+  /// next.
   func addressBuffer(_ index: Int) -> AddressBuffer {
     AddressBuffer(self[index], length: self[index + 1])
   }

@@ -4,14 +4,14 @@ import OrreryLinux
 
 /// Compiles the table of system calls to a seccomp filter.
 enum CallFilter {
-  /// What the filter does with one number.
+  /// What the seccomp filter does with one system call number.
   enum Rule: Equatable {
     case allow, trap
     case answer(Int32)
     case trapIf(anyOf: [SystemCall.Condition])
   }
 
-  /// The classic BPF opcodes that it needs.
+  /// The classic BPF opcodes that the filter needs.
   private enum Opcode: UInt {
     case load = 0x20
     case ifEqual = 0x15
@@ -20,13 +20,13 @@ enum CallFilter {
     case finish = 0x06
   }
 
-  /// `SECCOMP_RET_…`.
+  /// The filter's results `SECCOMP_RET_TRACE` and `SECCOMP_RET_ERRNO`.
   private static let (trace, fail): (UInt32, UInt32) = (0x7ff0_0000, 0x5_0000)
   private static let (allow, killProcess): (UInt32, UInt32) = (0x7fff_0000, 0x8000_0000)
   /// The offsets of the fields of `seccomp_data`.
   private static let (number, architecture, arguments): (UInt32, UInt32, UInt32) = (0, 4, 16)
 
-  /// The `sock_filter` instructions for a rule for each number from zero on; greater numbers are trapped.
+  /// Compiles rules, indexed by system call number, to `sock_filter` instructions; greater numbers are trapped.
   static func instructions(for rules: [Rule]) -> [UInt] {
     // Programs for another architecture number their calls differently.
     var code: [UInt] = [
@@ -65,7 +65,7 @@ enum CallFilter {
     }
   }
 
-  /// Skips the instruction that follows unless a condition holds.
+  /// The BPF instructions that test a condition, and skip the instruction after them unless it holds.
   private static func test(_ condition: SystemCall.Condition) -> [UInt] {
     switch condition {
     case .anyBit(let argument, let bits):
@@ -79,7 +79,7 @@ enum CallFilter {
     }
   }
 
-  /// The lower half of an argument.
+  /// The BPF instruction that loads the lower 32 bits of a call's argument.
   private static func load(argument: Int) -> UInt {
     instruction(.load, arguments + 8 * UInt32(argument))
   }

@@ -3,7 +3,7 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// The handlers of one family of calls, made anew for each decision.
+/// A stateless group of handlers for one family of system calls, which is created anew for each call.
 ///
 /// What outlasts a call belongs to a part of the `SimulatedKernel`, or to a process.
 protocol CallHandler {
@@ -12,7 +12,7 @@ protocol CallHandler {
   init(call: CallContext)
 }
 
-/// Handlers that only the table of real servers leads to.
+/// Handlers of calls that are trapped only for real servers, and so can rely on the program having a `Host`.
 protocol ServerCallHandler: CallHandler {}
 
 extension ServerCallHandler {
@@ -22,7 +22,7 @@ extension ServerCallHandler {
   }
 }
 
-/// An `OpenFile` decides calls with the helpers of a handler.
+/// A call's context is a handler too, so that an `OpenFile` can use the handlers' helpers.
 extension CallContext: ServerCallHandler {
   var call: CallContext { self }
 
@@ -37,20 +37,22 @@ extension CallHandler {
   var kernel: SimulatedKernel { call.kernel }
   var clock: VirtualClock { call.kernel.clock }
 
-  /// What a descriptor stands for; nil if it is not open.
+  /// The open file behind a descriptor of the calling process; nil if it is not open.
   func file(_ number: Int32) -> (any OpenFile)? { kernel.file(number, of: process) }
 
-  /// The file behind a descriptor, for a call that only one kind of simulated file takes.
+  /// The simulated file behind a descriptor; nil unless it is of the given kind.
   func simulated<File: SimulatedFile>(_ kind: File.Type, _ number: Int32) -> File? {
     process.files[number] as? File
   }
 
-  /// Answers with a result once a value is written to an address, which may be null.
+  /// Writes a value into the program's memory and answers the call with a result; a null pointer is skipped, and a bad
+  /// one gives `EFAULT`.
   func answer<Value>(_ result: Int, writing value: Value, to pointer: Pointer<Value>) -> Treatment {
     pointer.isNull || thread.write(value, to: pointer) ? .answer(result) : .failure(EFAULT)
   }
 
-  /// The same for some values in a row.
+  /// Writes an array into the program's memory and answers the call with a result; a null pointer is skipped, and a bad
+  /// one gives `EFAULT`.
   func answer<Value>(
     _ result: Int, writingAll values: [Value], to pointer: Pointer<Value>
   ) -> Treatment {
@@ -64,9 +66,9 @@ extension CallHandler {
   }
 }
 
-/// Waiting.
+/// The helpers for calls that wait: timeouts, interruption by signals, and polls.
 extension CallHandler {
-  /// The nanoseconds at an address; nil for a null pointer.
+  /// Reads a `timespec` or `timeval` from the program's memory; nil for a null pointer.
   ///
   /// A malformed time makes the call fail.
   func span(at pointer: Pointer<some TimeFormat>) -> Nanoseconds? {
@@ -76,7 +78,8 @@ extension CallHandler {
     return Nanoseconds(time.nanoseconds)
   }
 
-  /// Whether the timeout of the call has passed; it is read when the call is first looked at.
+  /// Whether the call's timeout has passed; `timeout` is evaluated only before the call first waits, and nil means
+  /// none.
   func hasExpired(_ timeout: @autoclosure () -> Nanoseconds?) -> Bool {
     if thread.call?.hasWaited == false {
       let deadline: ProgramInstant? = timeout().flatMap(clock.deadline)
@@ -85,7 +88,7 @@ extension CallHandler {
     return thread.call?.deadline.map { $0 <= clock.now } ?? false
   }
 
-  /// What is left of the timeout of a held call.
+  /// The time that is left of a waiting call's timeout.
   var remainingTime: Nanoseconds {
     let deadline: ProgramInstant = thread.call?.deadline ?? ProgramInstant.start + .endless
     return max(.zero, deadline - clock.now)
@@ -99,7 +102,7 @@ extension CallHandler {
   /// Holds the call until something changes; after a signal's handler it may begin again.
   func awaitChange() -> Treatment { isInterrupted() ? .interrupt() : .hold(.change) }
 
-  /// What becomes of a poll that found nothing ready; nil if its time is up.
+  /// Decides a poll that has found nothing ready: it waits, or a signal interrupts it; nil if its timeout has passed.
   func pollAgain(
     timeout: @autoclosure () -> Nanoseconds?, under mask: Pointer<UInt64> = .null,
     of file: Int32? = nil
@@ -115,12 +118,13 @@ extension CallHandler {
     return clock.noteEmptyPoll(timeout: timeout, of: file)
   }
 
-  /// What becomes of a call that finds nothing to take from its first argument, and must not wait.
+  /// Fails a non-blocking call on the descriptor in its first argument with `EAGAIN`, after a short wait if the thread
+  /// is busy-polling.
   func wouldBlock() -> Treatment {
     pollAgain(timeout: Nanoseconds.zero, of: call[0] as Int32) ?? .failure(EAGAIN)
   }
 
-  /// What becomes of a read of a simulated file that has nothing.
+  /// Decides a read of a simulated file that has no data: it waits, or fails with `EAGAIN` if the file is non-blocking.
   func awaitInput(of file: any ReadableFile) -> Treatment {
     file.placeholder.copy.isBlocking ? awaitChange() : wouldBlock()
   }

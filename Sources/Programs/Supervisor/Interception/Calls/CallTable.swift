@@ -2,9 +2,10 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The table of system calls, as one kind of program meets it; the filter and the dispatch come from it.
+/// The table of system calls for Maelstrom nodes or for real servers, from which the seccomp filter and the dispatch
+/// come.
 final class CallTable: Sendable {
-  /// The rows under one heading of the reference page.
+  /// The system calls under one heading of the generated reference page.
   struct Section: Sendable {
     let title: String
     let rows: [SystemCall]
@@ -36,7 +37,8 @@ final class CallTable: Sendable {
 
   static func of(_ host: Host?) -> CallTable { host == nil ? ofNodes : ofServers }
 
-  /// The row of the number in a register, whose upper half Linux ignores; one without a row is refused.
+  /// The row for a system call number, of whose register Linux ignores the upper half; an unknown call gets a row that
+  /// refuses it.
   static func row(of register: Int) -> SystemCall {
     let number = Int(Int32(truncatingIfNeeded: register))
     if byNumber.indices.contains(number), let row = byNumber[number] { return row }
@@ -47,7 +49,8 @@ final class CallTable: Sendable {
     isForServers ? row.forServers : row.forNodes
   }
 
-  /// The seccomp filter; for the call log it traps the calls that it could answer by itself.
+  /// Compiles the seccomp filter; with `showingAnswers` it also traps the calls that it could answer itself, for the
+  /// call log.
   func filter(showingAnswers: Bool) -> [UInt] {
     CallFilter.instructions(
       for: Self.byNumber.map { row in
@@ -64,14 +67,15 @@ final class CallTable: Sendable {
     if case .trap(.poll, _) = handling(of: row).action { true } else { false }
   }
 
-  /// Whether a thread's call needs no decision; it has stopped for `UnrestoredState`, or for lack of a filter.
+  /// Whether a trapped call can run unchanged, because it stopped only to record `UnrestoredState` or for lack of a
+  /// filter.
   func isNative(_ row: SystemCall, for thread: TracedThread) -> Bool {
     if case .allow = handling(of: row).action { return true }
     return !row.conditions.isEmpty
       && !row.conditions.contains { $0.holds(in: thread.registers) }
   }
 
-  /// Whether the call of a thread is decided as soon as it is trapped.
+  /// Whether a thread's call is decided as soon as it is trapped, without taking time or ending the thread's turn.
   func isImmediate(_ row: SystemCall, in context: CallContext) -> Bool {
     if context.kernel.host?.mounts.isEmpty == false, case .trap = handling(of: row).action,
       !VolumeCalls(context).targets.isEmpty

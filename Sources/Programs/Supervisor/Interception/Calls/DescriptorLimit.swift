@@ -3,7 +3,7 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Keeps the processes of a node's programs at the number of descriptors that they had.
+/// The fault of running out of descriptors: while it is in effect, a node's processes cannot open more than they had.
 ///
 /// The real `RLIMIT_NOFILE` would not do: it limits numbers rather than counts, and a program can raise it.
 struct DescriptorLimit {
@@ -11,16 +11,17 @@ struct DescriptorLimit {
     open openat creat socket accept accept4 dup fcntl epoll_create epoll_create1 eventfd eventfd2 timerfd_create
     signalfd signalfd4 inotify_init inotify_init1 memfd_create pidfd_open pipe pipe2 socketpair
     """.split(whereSeparator: \.isWhitespace)
-  /// So many failures in a row, none later than the gap after the last, are a busy loop.
+  /// More than `failures` failed `accept` calls in a row, each within `gap` of the last, count as a busy loop.
   private static let spin: (failures: Int, gap: Nanoseconds) = (300, .milliseconds(50))
 
   var isInEffect: Bool = false
-  /// What the host has yet to take: the first call that has failed, and whether a thread spins.
+  /// The name of the first call that the limit has failed since the host last collected it.
   var failedCall: String?
   var isSpinning: Bool = false
   private var streak: (count: Int, until: ProgramInstant) = (0, .start)
 
-  /// A server's handling of a call, which also obeys the limit if the call makes descriptors.
+  /// Wraps a server's handling of a call so that it fails with `EMFILE` under the limit, if the call creates
+  /// descriptors.
   static func guarding(_ handling: SystemCall.Handling, of name: String) -> SystemCall.Handling {
     guard makers.contains(name[...]) else { return handling }
     let action: SystemCall.Handling.Action
@@ -41,6 +42,8 @@ struct DescriptorLimit {
     }
   }
 
+  /// Whether a call opens a file in Orrery's output folder, which the limit spares.
+  ///
   /// No fault reaches the file of assertions and reports, since a missing line would be a false verdict.
   private static func opensReports(_ call: CallContext) -> Bool {
     guard call.name.hasPrefix("open") else { return false }
@@ -59,7 +62,9 @@ struct DescriptorLimit {
     return .failure(EMFILE)
   }
 
-  /// A queued connection keeps its listener readable, so many event loops spin; that must take virtual time.
+  /// Records a call that the limit has failed, and charges time to a thread that spins on `accept`.
+  ///
+  /// A queued connection keeps its listener readable, so many event loops spin.
   private mutating func noteFailure(of call: CallContext) {
     let now: ProgramInstant = call.kernel.clock.now
     failedCall = failedCall ?? call.name
@@ -72,7 +77,8 @@ struct DescriptorLimit {
 }
 
 extension SimulatedKernel {
-  /// Those of a thread's process; Linux reserves the descriptor of an `accept` before that waits.
+  /// How many descriptors a thread's process has, including one for each waiting `accept`, which Linux reserves
+  /// beforehand.
   func descriptorsInUse(by thread: TracedThread) -> Int {
     let reserved: Int = table.threads.count { other in
       guard other.process === thread.process, let call = other.call else { return false }

@@ -2,18 +2,20 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// LeakSanitizer's check at exit, which stops the program by ptrace from an untraced thread, and so cannot run.
+/// Turns off LeakSanitizer's check at exit, which needs ptrace from an untraced thread and so cannot run under Orrery.
 ///
 /// A sanitizer reads its options from `/proc/self/environ`. Turning the check off there reaches it whatever a script
 /// has done to the environment, and no other program sees a difference.
 struct LeakCheck: CallHandler {
-  /// `CLONE_UNTRACED`.
+  /// The `clone` flag `CLONE_UNTRACED`, with which LeakSanitizer starts its checking thread.
   static let untraced: UInt32 = 0x80_0000
-  /// AddressSanitizer reads it too, after its own.
+  /// The variable with LeakSanitizer's options, which AddressSanitizer reads too, after its own.
   private static let variable: String = "LSAN_OPTIONS"
 
   let call: CallContext
 
+  /// Whether the current system call comes from a sanitizer's runtime.
+  ///
   /// A sanitizer makes its calls without libc, so the file that has the call also has the name of its variable.
   private var isCallerSanitizer: Bool {
     let maps: ProcessFile = ProcessFile("maps", of: thread.identifier)
@@ -27,7 +29,8 @@ struct LeakCheck: CallHandler {
       ?? false
   }
 
-  /// The caller's own environment as it is to read it; unchanged if the user has set `detect_leaks`.
+  /// Returns the text of `/proc/self/environ` with `detect_leaks=0` added if a sanitizer reads it, unless the user has
+  /// set that option.
   func turnedOff(in environment: [UInt8]) -> [UInt8] {
     let entries: [ArraySlice<UInt8>] = environment.split(separator: 0)
     let value = { (name: String) -> ArraySlice<UInt8> in
@@ -47,7 +50,7 @@ struct LeakCheck: CallHandler {
     return entry + [0] + environment
   }
 
-  /// `clone` with `CLONE_UNTRACED`, whose child would run outside the simulation.
+  /// Fails a `clone` with `CLONE_UNTRACED`, whose child would run outside the simulation.
   func refuseUntracedChild() -> Treatment {
     guard isCallerSanitizer else { return kernel.refuse("CLONE_UNTRACED", with: EPERM) }
     kernel.failure = .checksForLeaks

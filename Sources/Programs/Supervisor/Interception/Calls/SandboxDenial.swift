@@ -1,9 +1,10 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// How the real kernel turns down a call that Linux would grant, because a node's root is only root of a namespace.
+/// Detects that a privileged call fails only because a node's root is merely root of a user namespace.
 ///
-/// That is recorded as a refusal. A caller without the capability fails on Linux too, so its failure is none.
+/// Such a failure is reported as an unsimulated feature. A caller without the capability would fail on Linux too, so
+/// its failure is not.
 struct SandboxDenial: Sendable {
   private static let all: [(calls: String, denial: SandboxDenial)] = [
     (
@@ -39,7 +40,7 @@ struct SandboxDenial: Sendable {
     self.errors = errors
   }
 
-  /// A server's handling of a call, which also records a denial if the call can meet one.
+  /// Wraps a server's handling of a privileged call so that a failure which only the sandbox causes is reported.
   static func watching(_ handling: SystemCall.Handling, of name: String) -> SystemCall.Handling {
     guard let denial = byCall[name[...]] else { return handling }
     let action: SystemCall.Handling.Action
@@ -74,7 +75,8 @@ struct SandboxDenial: Sendable {
 }
 
 extension ServerCallHandler {
-  /// Fails a call, which is a refusal only if the caller has the capability with which Linux would grant it.
+  /// Fails a privileged call, and reports it as unsimulated only if the caller has the capability with which Linux
+  /// would grant it.
   func deny(_ name: String, needing capability: Credentials.Capability, with code: Int32)
     -> Treatment
   {

@@ -18,7 +18,8 @@ extension Endpoint {
   }
 }
 
-/// Where a call returns an address, and the room for it, which it replaces by the address's length.
+/// A program's buffer for a socket address that a call returns, and the pointer to its size, which receives the
+/// address's length.
 struct AddressBuffer {
   let address: Pointer<SocketAddress>
   let length: Pointer<UInt32>
@@ -28,7 +29,7 @@ struct AddressBuffer {
     self.length = length
   }
 
-  /// Writes as much of an address as there is room for; nothing to a null pointer.
+  /// Writes as much of a socket address as fits, and its full length; returns false for a null or bad pointer.
   @discardableResult
   func fill(with bytes: [UInt8], in thread: TracedThread) -> Bool {
     guard !address.isNull, let room = thread.read(length) else { return false }
@@ -46,7 +47,7 @@ extension Transfer {
     return header.control
   }
 
-  /// Those that `sendmsg` is given, or that `recvmsg` has returned.
+  /// The control messages that `sendmsg` is given, or that `recvmsg` has returned.
   func controlMessages(in thread: TracedThread) -> [ControlMessage] {
     guard case .message(let pointer, _) = self, let header = thread.read(pointer),
       (1...1 << 17).contains(header.controlLength)

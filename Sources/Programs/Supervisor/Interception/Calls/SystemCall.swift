@@ -3,33 +3,33 @@ import OrreryLinux
 
 /// One row of the table of system calls: all that the supervisor knows about a call.
 final class SystemCall: Sendable {
-  /// Decides a call; one that was held is decided again from the start.
+  /// The function that decides a trapped call; for a call that had to wait, it runs again from the start.
   typealias Handler = @Sendable (CallContext) -> Treatment
 
-  /// What a program can expect of a call.
+  /// How faithfully a system call is simulated, as the reference page lists it.
   enum Support: String {
-    /// The supervisor decides it, as Linux would.
+    /// The supervisor decides the call, as Linux would.
     case simulated
-    /// The same, with differences that the row's note names.
+    /// The supervisor decides the call, with differences from Linux that the row's note names.
     case partial
-    /// The real kernel executes it unseen.
+    /// The real kernel executes the call without the supervisor.
     case native
-    /// It fails.
+    /// The call always fails.
     case refused
   }
 
-  /// What a trapped call does to the schedule.
+  /// How a trapped call affects virtual time and the order of threads.
   enum Timing: Sendable {
-    /// It takes time, and another thread may run first.
+    /// The call takes virtual time, and another thread may run first.
     case step
-    /// The same, and a loop of nothing but such calls is busy waiting.
+    /// The call is a `step` that polls, such as a reading of the clock; a loop of only such calls is busy waiting.
     case poll
-    /// It takes no time, and no other thread runs unless it has to wait; so trapping it changes no run.
+    /// The call takes no time, and no other thread runs unless it has to wait; so trapping it changes no run.
     case immediate
     case immediateIf(@Sendable (CallContext) -> Bool)
   }
 
-  /// How a call is treated for one kind of program.
+  /// How a system call is treated for one kind of program: Maelstrom nodes or real servers.
   struct Handling: Sendable {
     enum Action: Sendable {
       case allow
@@ -42,7 +42,7 @@ final class SystemCall: Sendable {
     let action: Action
 
     static let native: Handling = Handling(support: .native, action: .allow)
-    /// It succeeds, and does nothing.
+    /// The handling of a call that succeeds and does nothing.
     static let ignored: Handling = Handling(support: .partial, action: .answer(0))
 
     static func simulated(_ timing: Timing = .step, by handler: @escaping Handler) -> Handling {
@@ -53,22 +53,22 @@ final class SystemCall: Sendable {
       Handling(support: .partial, action: .trap(timing, handler))
     }
 
-    /// It fails, and a finding names it.
+    /// The handling of a call that fails with an errno, and that findings then name as not simulated.
     static func refused(with code: Int32) -> Handling {
       Handling(
         support: .refused, action: .trap(.immediate) { $0.kernel.refuse($0.name, with: code) })
     }
 
-    /// It fails as on an older kernel, which programs are prepared for, so no finding names it.
+    /// The handling of a call that fails as on an older kernel; programs are prepared for that, so no finding names it.
     static func missing(with code: Int32) -> Handling {
       Handling(support: .refused, action: .answer(code))
     }
   }
 
-  /// What the seccomp filter can ask about an argument.
+  /// A test of one argument, by which the seccomp filter decides whether to trap a call.
   enum Condition: Equatable {
     case anyBit(argument: Int, bits: UInt32)
-    /// Of all 64 bits, without a sign.
+    /// The argument, taken as an unsigned 64-bit number, is at least a value.
     case atLeast(argument: Int, value: UInt32)
 
     func holds(in registers: Registers) -> Bool {
@@ -84,20 +84,22 @@ final class SystemCall: Sendable {
 
   let number: Int
   let name: String
-  /// How the call log shows its arguments.
+  /// How the call log shows each of the call's arguments.
   let arguments: [ArgumentFormat]
   let forNodes: Handling
   let forServers: Handling
-  /// If it has any, only a call that meets one of them is trapped.
+  /// The tests of arguments of which one must hold for the call to be trapped; with none, it is always trapped.
   let conditions: [Condition]
-  /// Nil if a snapshot restores all that it does, or notices by itself what it cannot restore.
+  /// The state that the call creates in the real kernel and that a snapshot cannot restore; nil if it creates none, or
+  /// snapshots detect it themselves.
   let unrestored: UnrestoredState?
-  /// The function in `Tests/Nodes` that makes the call on Linux and under the supervisor.
+  /// The name of the test function in `Tests/Nodes` that makes the call on Linux and under the supervisor, to compare
+  /// them.
   let probe: String?
-  /// For the reference page, in Markdown.
+  /// The call's differences from Linux, in Markdown, for the reference page.
   let note: String
 
-  /// `all` stands for whichever of `nodes` and `servers` is not given.
+  /// Creates a row of the table; `all` is the handling for whichever of `nodes` and `servers` is not given.
   init(
     _ name: String, _ arguments: [ArgumentFormat], probe: String? = nil, all: Handling = .native,
     nodes: Handling? = nil, servers: Handling? = nil,
@@ -120,9 +122,9 @@ final class SystemCall: Sendable {
     (self.probe, self.note) = (probe, note)
   }
 
-  /// The rows of calls that are native for all programs, from names with spaces between.
+  /// Creates the rows of calls that the real kernel executes for all programs, from names separated by spaces.
   ///
-  /// The supervisor knows nothing else of them, so `unrestored` has no default.
+  /// Nothing else is known about them, so `unrestored` has no default.
   static func native(_ names: String, unrestored: UnrestoredState?, note: String = "")
     -> [SystemCall]
   {
@@ -131,7 +133,7 @@ final class SystemCall: Sendable {
     }
   }
 
-  /// The same for calls that are refused.
+  /// Creates the rows of calls that fail with an errno for all programs, from names separated by spaces.
   static func refused(_ names: String, with code: Int32, note: String) -> [SystemCall] {
     names.split(whereSeparator: \.isWhitespace).map {
       SystemCall(String($0), [], all: .refused(with: code), note: note)

@@ -2,18 +2,18 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The memory that a read fills or a write takes, in the form in which its call gives it.
+/// The program's memory that a read fills or a write sends, in the form in which the system call describes it.
 enum Transfer {
-  /// `read`, `write`, `pread64` and `pwrite64`.
+  /// One buffer, as in `read`, `write`, `pread64` and `pwrite64`.
   case buffer(IOVector)
-  /// `readv`, `writev` and their forms with an offset.
+  /// An array of buffers, as in `readv`, `writev` and their forms with an offset.
   case vectors(Pointer<IOVector>, count: Int32)
-  /// `recvfrom` and `sendto`.
+  /// One buffer with flags and a peer's address, as in `recvfrom` and `sendto`.
   case addressed(IOVector, flags: Int, peer: AddressBuffer)
-  /// `recvmsg` and `sendmsg`.
+  /// A message header with flags, as in `recvmsg` and `sendmsg`.
   case message(Pointer<MessageHeader>, flags: Int)
 
-  /// Whether its call is for any file, not only for sockets.
+  /// Whether the call works on any file, as `read` does, and not only on sockets.
   var isPlain: Bool {
     switch self {
     case .buffer, .vectors: true
@@ -21,7 +21,7 @@ enum Transfer {
     }
   }
 
-  /// The `MSG_` flags.
+  /// The call's `MSG_` flags, which are zero for a plain read or write.
   var flags: Int {
     switch self {
     case .addressed(_, let flags, _), .message(_, let flags): flags
@@ -29,10 +29,10 @@ enum Transfer {
     }
   }
 
-  /// Whether its call would wait on a real pipe or socket that is not ready.
+  /// Whether the call would block on a real pipe or socket that is not ready.
   func mayWait(on copy: Descriptor) -> Bool { flags & MSG_DONTWAIT == 0 && copy.isBlocking }
 
-  /// The address that a write names; null for none.
+  /// The socket address to which a write is sent; null if the call names none.
   func recipient(in thread: TracedThread) -> Pointer<SocketAddress> {
     switch self {
     case .addressed(_, _, let peer): peer.address
@@ -41,7 +41,7 @@ enum Transfer {
     }
   }
 
-  /// Its buffers; nil for a bad address.
+  /// The addresses and lengths of the transfer's buffers; nil if their list cannot be read.
   func buffers(in thread: TracedThread) -> [IOVector]? {
     let list = { (vectors: Pointer<IOVector>, count: Int) in
       thread.read(min(max(0, count), Linux.mostVectors), at: vectors)
@@ -55,7 +55,7 @@ enum Transfer {
     return given?.map { IOVector(base: $0.base, length: max(0, $0.length)) }
   }
 
-  /// Some of what a write is to write, and whether more follows; nil for a bad address.
+  /// Reads up to `limit` of a write's bytes from `start` on, and says whether more follow; nil for a bad address.
   ///
   /// The default of 16 MiB makes a longer write a short one.
   func bytes(
@@ -83,7 +83,7 @@ enum Transfer {
 }
 
 extension TracedThread {
-  /// Writes bytes into the buffers of a read, from a place on; false for a bad address.
+  /// Writes bytes across the buffers of a read, skipping their first `start` bytes; returns false for a bad address.
   func scatter(_ bytes: [UInt8], over buffers: [IOVector], from start: Int = 0) -> Bool {
     var (rest, toSkip): (ArraySlice<UInt8>, Int) = (bytes[...], start)
     return buffers.allSatisfy { buffer in

@@ -2,24 +2,27 @@
 import OrreryDisk
 import OrreryLinux
 
-/// What becomes of a trapped call.
+/// The supervisor's decision on a trapped system call.
 enum Treatment {
-  /// The kernel executes it; it is known not to wait.
+  /// The real kernel executes the call unchanged; it is known not to block.
   case execute
-  /// The kernel executes it, or another call, with some arguments replaced; `finish` maps the result.
+  /// The real kernel executes the call, or another one, with some arguments replaced; `finish` maps the result.
   case rewrite(call: RealCall? = nil, arguments: [Int: Int] = [:], finish: (Int) -> Int = { $0 })
-  /// It is skipped, and returns this.
+  /// The call is skipped, and returns this result, which for a failure is a negated errno.
   case answer(Int)
-  /// A signal ends its wait: it begins again after a handler with `SA_RESTART`, or after any.
+  /// A signal ends the call's wait; the call restarts after a handler with `SA_RESTART`, or with `restartsAlways` after
+  /// any.
   case interrupt(restartsAlways: Bool = false)
-  /// The thread stays at its stop; the call is decided again when the wait may be over.
+  /// The thread stays at its stop and waits; the call is decided again when the wait may be over.
   case hold(TracedThread.Wait)
-  /// The same until the world's time has caught up with the program's.
+  /// The thread stays at its stop until the simulation's time has caught up with the program's; then the call is
+  /// decided again.
   case postpone
 
   static func failure(_ code: Int32) -> Treatment { .answer(-Int(code)) }
 
-  /// The kernel executes the call, and the disk records a change by its result.
+  /// A treatment in which the real kernel executes the call, and the simulated disk records a change according to its
+  /// result.
   static func recording(_ change: DiskChange, arguments: [Int: Int] = [:]) -> Treatment {
     .rewrite(arguments: arguments) { result in
       change.finish(result)
@@ -27,7 +30,7 @@ enum Treatment {
     }
   }
 
-  /// Adds some work that gets the result if the call succeeds.
+  /// Returns this treatment extended by `work`, which gets the call's result if the call succeeds.
   func onSuccess(_ work: @escaping (Int) -> Void) -> Treatment {
     switch self {
     case .execute: return Treatment.rewrite().onSuccess(work)

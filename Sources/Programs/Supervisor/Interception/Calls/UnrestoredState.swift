@@ -1,21 +1,21 @@
 #if os(Linux)
 import OrreryLinux
 
-/// State that a call makes in the real kernel, and that a snapshot does not restore.
+/// State that a system call creates in the real kernel, and that a snapshot does not restore.
 ///
-/// A call with such a row is always trapped for a server. No snapshot is taken while its state may exist, and a branch
-/// that would leave it to the next branch runs from the start instead.
+/// Such a call is always trapped for a server. No snapshot is taken while its state may exist, and a run from a
+/// snapshot that would leave it to the next such run is made from the start instead.
 struct UnrestoredState: Sendable {
   typealias Condition = @Sendable (CallContext) -> Bool
 
-  /// What a process "has", for the note that says why a run has no snapshot.
+  /// The state in words that follow "a process has", for the note that says why a run has no snapshot.
   let name: String
   private let outlivesProcess: Bool
   private let isMade: Condition
-  /// The argument with the ID of the process, if that need not be the caller.
+  /// The index of the argument with the ID of the affected process, if that need not be the caller.
   private var target: Int?
 
-  /// State that ends with the process, and that its children may inherit.
+  /// Describes state that ends with its process, and that the process's children may inherit.
   static func ofProcess(
     _ name: String, namedBy target: Int? = nil, when isMade: @escaping Condition = { _ in true }
   )
@@ -24,14 +24,16 @@ struct UnrestoredState: Sendable {
     UnrestoredState(name: name, outlivesProcess: false, isMade: isMade, target: target)
   }
 
-  /// State of a file or namespace, which all branches of a snapshot share.
+  /// Describes state of a file or namespace, which all runs from one snapshot share.
   static func ofNode(_ name: String, when isMade: @escaping Condition = { _ in true })
     -> UnrestoredState
   {
     UnrestoredState(name: name, outlivesProcess: true, isMade: isMade)
   }
 
-  /// Call before the kernel executes the call; one that then fails counts too.
+  /// Records that a call creates this state, which rules out snapshots.
+  ///
+  /// Call it before the real kernel executes the call; one that then fails counts too.
   func note(by call: CallContext) {
     guard call.kernel.host != nil, isMade(call) else { return }
     let reason: String =

@@ -3,21 +3,22 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Address randomisation by the seed, in a process that has just called exec.
+/// Lays out the address space of a process that has just called exec, with randomisation that comes from the seed.
 ///
-/// The kernel's own is off, but its layout still varies with its version. All addresses stay in the ranges that
-/// Linux's randomisation uses, on which the sanitizers rely.
+/// The kernel's own is off, but its layout still varies with its version. All addresses stay in the ranges that Linux's
+/// randomisation uses, on which the sanitizers rely.
 struct AddressLayout {
   private enum Part: UInt64 {
     case program, heap, stack, smallMappings, largeMappings
   }
 
-  /// `ET_DYN`, `PR_SET_MM` and `PR_SET_MM_MAP`.
+  /// The ELF type `ET_DYN` of a position-independent program, and the `prctl` arguments `PR_SET_MM` and
+  /// `PR_SET_MM_MAP`.
   private static let (movable, setMemory, setBounds): (UInt16, Int, Int) = (3, 35, 14)
 
   private let inject: ExecInjector
   private let draw: Draw
-  /// As exec has left them.
+  /// The process's mappings as exec has left them.
   private let mappings: [Mapping]
   private let program: [Range<Int>]
   private let loader: [Range<Int>]
@@ -30,7 +31,7 @@ struct AddressLayout {
     loader = Self.segments(ofFileAt: stack.values[.loader] ?? 0, among: mappings)
   }
 
-  /// The unused bytes between the strings on the stack and the pointers to them.
+  /// The seeded number of unused bytes between the strings on the initial stack and the pointers to them.
   var stackGap: Int { offset(of: .stack, below: 8 << 10, step: 16) }
 
   var largeMappings: LargeMappings {
@@ -39,7 +40,7 @@ struct AddressLayout {
         - offset(of: .largeMappings, below: Architecture.addressSpread))
   }
 
-  /// Moves a position-independent program, which nothing has relocated yet.
+  /// Moves a position-independent program to a seeded address, before anything has relocated it.
   mutating func moveProgram(notingIn stack: inout InitialStack) {
     guard let start = program.first?.lowerBound, let headers = stack.values[.headers],
       inject.thread.read(Pointer<UInt16>(start + 16)) == Self.movable,
@@ -67,7 +68,8 @@ struct AddressLayout {
     stack.values[.entry]? += shift
   }
 
-  /// Fills the area of mappings down to a seeded address, which hides the size and place of the kernel's own.
+  /// Reserves the top of the `mmap` area down to a seeded address, which hides the size and address of the kernel's own
+  /// mappings.
   ///
   /// The filling counts against `RLIMIT_AS` and `RLIMIT_MEMLOCK`, so it is small.
   func reserveTop() {
@@ -90,14 +92,17 @@ struct AddressLayout {
     }
   }
 
-  /// Lets the stack reach an address; only an access by the process itself makes it grow.
+  /// Grows the process's stack down to an address by an injected call, since only the process's own access makes it
+  /// grow.
   func growStack(to address: Int) {
     if !mappings.contains(where: { $0.addresses.contains(address) }) {
       inject(.getProcessor, address, 0, 0)
     }
   }
 
-  /// Moves the heap, and tells the kernel what `/proc` and debuggers should see; the stack must be written.
+  /// Moves the heap to a seeded address, and tells the real kernel the new layout for `/proc` and debuggers.
+  ///
+  /// The stack must have been written before.
   func publish(_ stack: InitialStack) {
     let (thread, pointer): (TracedThread, Int) = (inject.thread, inject.registers.stack)
     let bounds: [Int] = ProcessFile("stat", of: thread.identifier).numbers([

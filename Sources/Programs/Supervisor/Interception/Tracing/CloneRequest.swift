@@ -11,13 +11,13 @@ struct CloneRequest {
     case memory = 0x100
     case workingDirectory = 0x200
     case descriptors = 0x400
-    /// `CLONE_VFORK`.
+    /// `CLONE_VFORK`, with which the parent waits until the child calls exec or ends.
     case untilExec = 0x4000
     case parent = 0x8000
     case thread = 0x1_0000
   }
 
-  /// The beginning of `clone_args`.
+  /// The first fields of `clone_args`, the argument of `clone3`.
   private struct Arguments: BitwiseCopyable {
     let flags: Int
     let pidfd: Int

@@ -2,14 +2,14 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The function of an ELF file that an address of a process lies in.
+/// The ELF file and the function in which an address of a process lies, for messages.
 struct CodeLocation: CustomStringConvertible {
   private let file: String
   private let offset: Int
-  /// Nil if the file has been stripped.
+  /// The function's name; nil if the file has been stripped.
   private let function: String?
 
-  /// Nil for code that no file backs, such as that of a JIT compiler.
+  /// Looks up an address of a thread; nil for code that no file backs, such as that of a JIT compiler.
   init?(of address: Int, in thread: pid_t) {
     guard let (mapping, offset) = ProcessFile("maps", of: thread).mapping(of: address),
       mapping.path.hasPrefix("/")
@@ -23,7 +23,7 @@ struct CodeLocation: CustomStringConvertible {
     return function.map { "\($0) of \(name)" } ?? "\(name)+0x\(String(offset, radix: 16))"
   }
 
-  /// Whether a thread's program prints a traceback when it is interrupted.
+  /// Whether a thread's program is Python or Ruby, which print a traceback when they are interrupted.
   static func isInterpreter(_ thread: pid_t) -> Bool {
     let path: String? = try? FileManager.default.destinationOfSymbolicLink(
       atPath: "/proc/\(thread)/exe")
@@ -60,7 +60,7 @@ struct CodeLocation: CustomStringConvertible {
 }
 
 extension Descriptor {
-  /// As many of some values as the file has at an offset.
+  /// Reads up to `count` integers from an offset of the file.
   fileprivate func values<Value: FixedWidthInteger & BitwiseCopyable>(_ count: Int, at offset: Int)
     -> [Value]
   {

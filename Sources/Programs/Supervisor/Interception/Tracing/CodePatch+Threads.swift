@@ -4,7 +4,8 @@ import OrreryLinux
 import OrreryPlatform
 
 extension CodePatch {
-  /// Patches a part of a file that a thread has mapped at an address, or takes the patches back.
+  /// Writes the replacement bytes, or the original ones, into a range of a file's code that a thread has mapped at an
+  /// address.
   static func write(
     _ byte: KeyPath<CodePatch, UInt8>, in file: Descriptor, at offsets: Range<Int>, to address: Int,
     of thread: TracedThread
@@ -15,7 +16,7 @@ extension CodePatch {
     }
   }
 
-  /// The same for all code among the mappings of a thread.
+  /// Writes the replacement bytes, or the original ones, into all code files among a thread's mappings.
   static func write(
     _ byte: KeyPath<CodePatch, UInt8>, in mappings: [Mapping], of thread: TracedThread
   ) {
@@ -31,7 +32,8 @@ extension CodePatch {
 }
 
 extension TracedThread {
-  /// Answers the instruction at which it got a signal; false if that is no trapped `ProcessorQuery`.
+  /// Emulates the instruction, such as `rdtsc` or `cpuid`, at which the thread got a signal; false if it is no
+  /// `ProcessorQuery`.
   func answerQuery(after signal: Int32, by kernel: SimulatedKernel) -> Bool {
     transferRegisters(.getRegisters)
     guard let read = instruction(at: registers.instruction), let query = read.query(raising: signal)

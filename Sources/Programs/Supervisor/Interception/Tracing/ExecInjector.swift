@@ -2,15 +2,16 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Makes a process execute system calls of ours between its exec and its first instruction.
+/// Makes a process execute system calls for the supervisor, between its exec and its first instruction.
 ///
 /// Unlike the `Injector` of snapshots, it works during a run: the process may be interrupted or killed meanwhile.
 final class ExecInjector {
-  /// A call stops at its entry, at the filter and at its exit; the rest is for SIGSTOP.
+  /// The most ptrace stops to wait through for one injected call: its entry, the filter and its exit, and some for
+  /// SIGSTOP.
   private static let mostStops: Int = 8
 
   let thread: TracedThread
-  /// Those with which the program will start.
+  /// The registers with which the program will start.
   var registers: Registers
   private let mask: UInt64
   private let firstCode: Int
@@ -28,7 +29,7 @@ final class ExecInjector {
     thread.trace(.pokeText, address: registers.instruction, data: Architecture.callInstruction)
   }
 
-  /// The result, or a negated errno.
+  /// Makes the process execute a system call, and returns the result or a negated errno.
   @discardableResult
   func callAsFunction(_ call: RealCall, _ arguments: Int...) -> Int {
     assert(arguments.count <= 6, "a system call has at most six arguments")
@@ -47,7 +48,9 @@ final class ExecInjector {
     thread.transferRegisters(.setRegisters)
   }
 
-  /// Waits only for stops, so that a death is left for the tracer to reap.
+  /// Resumes a thread until it leaves its system call; false if it does not.
+  ///
+  /// It waits only for stops, so that a death is left for the tracer to reap.
   private static func finishCall(of thread: TracedThread) -> Bool {
     let options: Int = Int(WSTOPPED | Linux.allChildren)
     for _ in 0..<mostStops {

@@ -3,7 +3,7 @@ import OrreryLinux
 import OrreryPlatform
 
 extension HandOver {
-  /// Leaves a program to a debugger.
+  /// Detaches the supervisor from a program and leaves it stopped, so that a debugger can attach.
   func release(_ kernel: SimulatedKernel) {
     let (table, clock) = (kernel.table, kernel.clock)
     let living: [TracedProcess] = table.processes.filter { !$0.hasEnded }
@@ -36,7 +36,7 @@ extension HandOver {
     isDue = false
   }
 
-  /// Switches the trap of `rdtsc` off in place of a held call, and sets the thread before that call again.
+  /// Prepares a held thread for running untraced: turns the trap of `rdtsc` off, and moves it back before its call.
   private func rewind(_ thread: TracedThread, with reaper: Reaper) {
     guard let call = thread.call else { return }
     let original: Registers = thread.registers

@@ -5,7 +5,7 @@ import OrreryLinux
 ///
 /// The vector has the keys of Linux 6.1 in their order, and describes the virtual processor.
 struct InitialStack {
-  /// `AT_…`.
+  /// The keys of the auxiliary vector, with the values of Linux's `AT_` constants.
   enum Key: Int, CaseIterable {
     case vdso = 33, leastSignalStack = 51, capabilities = 16, pageSize = 6, clockTicks = 17
     case headers = 3, headerSize = 4, headerCount = 5, loader = 7, flags = 8, entry = 9
@@ -13,12 +13,12 @@ struct InitialStack {
     case random = 25, moreCapabilities = 26, path = 31, platform = 15, descriptor = 2
   }
 
-  /// The number of arguments, and the two lists with their ending zeros.
+  /// The words argc, argv and envp, including the null pointer that ends each list.
   var lists: [Int] = []
-  /// Only ever looked up.
+  /// The values of the auxiliary vector by key; the dictionary is never iterated.
   var values: [Key: Int] = [:]
 
-  /// Nil if the process has been killed.
+  /// Reads the stack of a thread that has just called exec; nil if the process has been killed.
   init?(of thread: TracedThread) {
     var (address, unread): (Int, ArraySlice<Int>) = (thread.registers.stack, [])
     func next() -> Int? {

@@ -1,24 +1,25 @@
 #if os(Linux)
 import OrreryLinux
 
-/// Where a process gets its mappings of a huge page or more, which some kernels and file systems would align.
+/// Chooses the addresses of a process's mappings of 2 MiB or more, since only some kernels and file systems would align
+/// them.
 ///
 /// They go downwards from a seeded address, far below the small ones. `munmap` is not trapped and `maps` is slow to
 /// read, so each is first tried right below the last.
 struct LargeMappings {
   static let leastSize: Int = 2 << 20
-  /// Beyond this distance from the top, freed addresses are used again.
+  /// How far below the top the mappings may go before freed addresses are used again.
   private static let reach: Int = 64 << 30
 
   private let top: Int
-  /// Where the latest begins; nil if the room below it was taken.
+  /// The address of the latest large mapping; nil if the room below it turned out to be taken.
   var last: Int?
 
   init(top: Int) {
     (self.top, last) = (top, top)
   }
 
-  /// An address that is probably free.
+  /// An address right below the latest mapping, which is probably free; nil if a search is needed.
   func guess(for size: Int) -> Int? {
     last.flatMap { top - $0 + size <= Self.reach ? $0 - size : nil }
   }

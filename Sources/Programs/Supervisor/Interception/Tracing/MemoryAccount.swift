@@ -10,31 +10,32 @@ import OrreryPlatform
 struct MemoryAccount {
   /// A copy on write changes no quick count, so the exact one is repeated after this much virtual time.
   private static let interval: Nanoseconds = .milliseconds(100)
-  /// How `maps` names shared memory.
+  /// The prefixes of the names that shared memory has in `/proc/PID/maps`.
   static let sharedNames: [String] = [
     "/dev/zero", "/dev/shm/", "/SYSV", "/memfd:", "[anon_shmem",
   ]
 
-  /// No kernel clears pages faster.
+  /// An upper bound on how fast memory can grow, since no kernel clears pages faster.
   private static let mostBytesPerNanosecond: Int = 64
 
-  /// What `/proc` and `/sys` last told of the node's use, and when.
+  /// The node's memory usage as `/proc` and `/sys` last reported it, and when that was measured.
   var shownUsage: (time: ProgramInstant, bytes: Int)?
   private let limit: Int
-  /// The real time for which the program has to run before it can have reached the limit.
+  /// How much longer the program has to run, in real time, before it can have reached its memory limit and is measured
+  /// again.
   private var respite: Duration = .zero
-  /// At least what its snapshots hide from both counts, by sharing its pages.
+  /// An upper bound on the bytes that are missing from both counts because the program shares them with its snapshots.
   private var frozen: Int = 0
-  /// The last exact count: when it was made, and the quick count above which it could exceed the limit.
+  /// When the memory was last counted exactly, and the quick count above which the exact one could exceed the limit.
   private var last: (time: ProgramInstant, ceiling: Int)?
-  /// The files of `memfd_create`, which take memory without being mapped.
+  /// The files from `memfd_create`, which take memory without being mapped.
   private var files: [(process: TracedProcess, number: Int32, inode: Inode)] = []
 
   init(limits: ProgramLimits) {
     limit = limits.memory << 20
   }
 
-  /// After a snapshot the count is only an upper bound.
+  /// Whether the count is only an upper bound, as it is after a snapshot.
   var isEstimate: Bool { frozen > 0 }
 
   mutating func addFile(_ number: Int32, of process: TracedProcess) {
@@ -43,7 +44,7 @@ struct MemoryAccount {
     }
   }
 
-  /// Call before its processes are first forked.
+  /// Records the memory that the processes will share with a snapshot; call it before they are first forked.
   mutating func noteSnapshot(of processes: [TracedProcess]) {
     for process in processes { frozen += Self.share(of: process.identifier, without: []) }
   }
@@ -71,13 +72,13 @@ struct MemoryAccount {
     return exact > limit
   }
 
-  /// Whether one running thread's process is above a limit by itself.
+  /// Whether the process of one running thread exceeds the memory limit by itself.
   static func isExceeded(_ limits: ProgramLimits, by thread: pid_t) -> Bool {
     let limit: Int = limits.memory << 20
     return MemoryGauge(of: thread).resident.total > limit && share(of: thread, without: []) > limit
   }
 
-  /// The bytes of a process, where a page that several have is divided among them (PSS).
+  /// The bytes of anonymous and shared memory of a process, with each shared page divided among its users (PSS).
   private static func share(of process: pid_t, without files: [ino_t]) -> Int {
     let sums: [[UInt8]] = ProcessFile("smaps_rollup", of: process).lines
     let anonymous: Int = bytes("Pss_Anon:", in: sums[...])

@@ -4,30 +4,33 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// What is changed in a process right after exec, before its first instruction.
+/// Makes a process deterministic right after exec, before its first instruction.
 ///
-/// Its addresses and the random bytes on its stack are seeded, and the vDSO is patched so that it reads no real
-/// clock. Most trapped calls would be `clock_gettime`, so that one reads the virtual time from three words
-/// on the stack, which the supervisor writes before it resumes the process: the readings that are left
-/// before one traps, the monotonic time, and the offset of the wall clock.
+/// Its addresses and the random bytes on its stack are seeded, and the vDSO is patched so that it reads no real clock.
+/// Most trapped calls would be `clock_gettime`, so that one reads the virtual time from three words on the stack, which
+/// the supervisor writes before it resumes the process: the readings that are left before one traps, the monotonic
+/// time, and the offset of the wall clock.
 struct ProgramImage {
-  /// The three words.
+  /// The three words on a process's stack from which its patched vDSO reads the virtual time.
   struct ClockWords: BitwiseCopyable {
     let readingsLeft: Int64
     let monotonic: RawInstant
     let wallOffset: RawDuration
   }
 
-  /// Each reading takes 5 ns, so all of them together take less than one trapped call.
+  /// How many readings of the clock the vDSO answers before one traps.
+  ///
+  /// Each takes 5 ns, so together they take less than one trapped call.
   static let fastReadings: Int64 = 32
 
-  /// The offsets of the functions in the vDSO, which is the same in every process, and of its section
-  /// headers, which nothing reads and which make room for the code.
+  /// The offsets of the vDSO's functions and of its section headers, which are the same in every process.
+  ///
+  /// Nothing reads the headers, so the patched code overwrites them.
   private static let layout: Layout? = readLayout()
 
   private typealias Layout = (functions: [(name: String, offset: Int)], spare: Int)
 
-  /// A static program cannot ask the dynamic linker for it.
+  /// Parses the supervisor's own vDSO for its functions, since a static program cannot ask the dynamic linker for them.
   private static func readLayout() -> Layout? {
     guard let header = orrery_vdso() else { return nil }
     let spare: Int = header.load(fromByteOffset: 0x28, as: Int.self)
@@ -45,7 +48,8 @@ struct ProgramImage {
   }
 
   let thread: TracedThread
-  /// A Maelstrom node traps at each `gettimeofday`, on which its released seeds depend.
+  /// Whether the process belongs to a real server; a Maelstrom node traps at each `gettimeofday`, on which its released
+  /// seeds depend.
   let isOfServer: Bool
   private let hasHooks: Bool
 
@@ -54,7 +58,8 @@ struct ProgramImage {
     hasHooks = host?.plan.breakpoints.preempts == true
   }
 
-  /// Makes the changes; returns the address of the three words, or nil if the vDSO had to be hidden.
+  /// Seeds the process's addresses and patches its code; returns the address of its `ClockWords`, or nil if the vDSO
+  /// had to be hidden.
   func prepare(by randomness: ProgramRandomness, isInExec: Bool) -> Pointer<ClockWords>? {
     let mappings: [Mapping] = ProcessFile("maps", of: thread.identifier).mappings(onlyShared: false)
     CodePatch.write(\.replacement, in: mappings, of: thread)

@@ -5,7 +5,7 @@ import OrreryPlatform
 
 /// Waits for the stops and deaths of a program's threads, and carries out what follows from a death.
 struct Reaper {
-  /// What `waitpid` has reported.
+  /// A stop or death of a thread, as `waitpid` has reported it.
   struct Report {
     let thread: pid_t
     let status: Int32
@@ -50,7 +50,7 @@ struct Reaper {
     }
   }
 
-  /// The kernel reports the first thread of a process last.
+  /// Removes a dead thread from the table, and ends its process if it was the first thread, which Linux reports last.
   func handleDeath(_ death: Report) {
     assert(!death.isStop, "stops go to the tracer")
     guard let thread = kernel.table.removeThread(death.thread) else { return }
@@ -95,7 +95,9 @@ struct Reaper {
     orphan.isReaped = ignored >> (SIGCHLD - 1) & 1 != 0
   }
 
-  /// If we adopt `Orphans`, the zombies that a process leaves are now ours, and would report their deaths again.
+  /// Reaps the zombie children of an ended process.
+  ///
+  /// If Orrery is a subreaper (see `Orphans`) they are now its own, and would report their deaths again.
   private func reapZombies(of parent: TracedProcess) {
     for child in kernel.table.processes
     where child.parent === parent && child.hasEnded && !child.isReaped {
@@ -103,7 +105,8 @@ struct Reaper {
     }
   }
 
-  /// What follows when a process gives up its memory and descriptors, by exec or by its end.
+  /// Closes what a process loses by exec or by its end, and wakes the threads that wait for that, such as a `vfork`
+  /// parent.
   func release(_ process: TracedProcess) {
     process.forgetImage()
     kernel.scheduler.noteChange()

@@ -12,12 +12,12 @@ enum TimeStampTrap {
   /// `PR_SET_TSC`, and its two modes.
   private static let (setMode, enabled, trapping): (Int, Int, Int) = (26, 1, 2)
 
-  /// What switches the trap off for a thread, in place of its call.
+  /// A treatment that replaces a thread's call by the `prctl` that lets `rdtsc` run natively again.
   static var removal: Treatment {
     .rewrite(call: .control, arguments: [0: setMode, 1: enabled])
   }
 
-  /// For a process that ends within `sharing`.
+  /// Turns the trap of `rdtsc` off for the calling thread, for when Orrery has to exit from within `sharing`.
   static func lift() { RealCall.control(setMode, enabled) }
 
   static func sharing<Result>(_ work: () -> Result) -> Result {

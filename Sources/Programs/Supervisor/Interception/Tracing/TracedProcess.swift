@@ -5,54 +5,62 @@ import OrreryPlatform
 
 /// A process of a supervised program, and what its file descriptors stand for.
 final class TracedProcess {
-  /// Linux has no real ID from here on.
+  /// The lowest virtual process ID, which is above every real ID that Linux can give.
   static let leastVirtualIdentifier: pid_t = 5_000_000
 
   private(set) var identifier: pid_t
-  /// Nil unless it and its parent come from a snapshot.
+  /// The stand-in for which the process's parent waits; nil unless both were restored from a snapshot.
   var proxy: ProxyChild?
-  /// Whether it comes from a snapshot, so that its real parent is its frozen original.
+  /// Whether the process was restored from a snapshot, so that its real parent is the frozen process that it was forked
+  /// from.
   private(set) var isRestored: Bool = false
   /// What `getpid` returns: the same in every run, and beyond every real process ID.
   let virtualIdentifier: pid_t
-  /// Nil for the first process and a command; an orphan keeps the one that has ended, unless a subreaper adopts it.
+  /// The parent process; nil for the first process and for a command.
+  ///
+  /// An orphan keeps its ended parent, unless a subreaper adopts it.
   var parent: TracedProcess?
-  /// The virtual IDs of its session and process group; the real ones are those of the whole program.
+  /// The virtual ID of the process's session; in the real kernel, the whole program has one session and one process
+  /// group.
   var session: Int
   var group: Int
-  /// False if it stops at every call instead; see `HandOver`.
+  /// Whether the process runs under the seccomp filter; without it, it stops at every call, as `HandOver` needs.
   let hasFilter: Bool
-  /// Nil once it has ended, like the handle: a zombie must not cost us descriptors.
+  /// Measures the process's resident memory; nil once it has ended, since a zombie must not cost the supervisor
+  /// descriptors.
   private(set) var memory: MemoryGauge?
-  /// Where its vDSO reads the time; see `ProgramImage`.
+  /// The address of the words from which the process's patched vDSO reads the time; see `ProgramImage`.
   var clockAddress: Pointer<ProgramImage.ClockWords>?
   var publishedTime: (now: RawInstant, offset: RawDuration)?
   var signals: SignalDelivery.ProcessState = SignalDelivery.ProcessState()
   var timers: ProcessTimers = ProcessTimers()
   var traits: ProcessTraits = ProcessTraits()
   var files: DescriptorTable
-  /// Its files of code, if it has breakpoints.
+  /// The executable and libraries that the process has loaded, if breakpoints are in use.
   var code: [LoadedCode]
-  /// How many threads its program had started when its sites were last armed.
+  /// How many threads the program had started when this process's preemption sites last got their breakpoints.
   var threadsSeen: Int = 0
   var hasDormantSites: Bool = false
-  /// How often it has called `nanosleep` with no other call between.
+  /// How often the process has called `nanosleep` with no other call between.
   var sleepsInRow: Int = 0
-  /// The registers at its last trapped call, which lead to a `syscall` instruction.
+  /// The registers at the process's last trapped call, from which a snapshot finds a `syscall` instruction for injected
+  /// calls.
   var lastCall: Registers?
   var isReaped: Bool = false
-  /// Whether it is an orphan whose parent is process 1 only in the table.
+  /// Whether the process is an orphan that process 1 has adopted in the process table, but not in the real kernel.
   var isAdopted: Bool = false
-  /// That of `waitpid`, once it has ended.
+  /// The process's exit status as `waitpid` gives it, once it has ended.
   private(set) var status: Int32 = 0
   var asyncContexts: SortedMap<Int, AsyncContext> = SortedMap()
-  /// What its parent gets when it ends, or zero; unless it is `SIGCHLD`, a plain wait ignores the process.
+  /// The signal that the parent gets when this process ends, or zero; unless it is `SIGCHLD`, a plain wait ignores the
+  /// process.
   var exitSignal: Int32 = SIGCHLD
-  /// When something other than a timeout last ended a wait of it for a descriptor or a child.
+  /// When input, and not a timeout, last ended a wait of this process for a descriptor or a child, by the monotonic
+  /// clock.
   var lastInput: RawInstant?
-  /// Nil while they are those of the node's user.
+  /// The process's users, groups and capabilities; nil while they are still those of the node's user.
   var credentials: Credentials?
-  /// Nil unless gdb sees it; a fork inherits that.
+  /// The gdb stub that debugs this process, if any; a fork inherits it.
   var debugger: GDBStub?
   private(set) var hasExecuted: Bool = false
   private var handle: Descriptor?
@@ -72,10 +80,10 @@ final class TracedProcess {
     handle = Descriptor(owning: Int32(RealCall.openProcess(Int(identifier), 0)))
   }
 
-  /// The real ID that its parent waits for.
+  /// The real ID that the process's parent waits for, which is that of its `proxy` after a snapshot was restored.
   var childIdentifier: pid_t { proxy?.identifier ?? identifier }
 
-  /// Goes on as a fork of itself.
+  /// Makes this record stand for a real fork of the process, when a snapshot is restored.
   func move(to fork: pid_t) {
     assert(!hasEnded, "a snapshot has no zombies")
     (identifier, proxy, isRestored, memory) = (fork, nil, true, MemoryGauge(of: fork))
@@ -84,7 +92,7 @@ final class TracedProcess {
 
   var hasEnded: Bool { handle == nil }
 
-  /// The main process of a container without an init.
+  /// Whether the process has the virtual ID 1, as the main process of a container without an init does.
   var isProcessOne: Bool { virtualIdentifier == 1 }
 
   func end(with status: Int32) {
@@ -92,13 +100,13 @@ final class TracedProcess {
     (memory, handle, self.status) = (nil, nil, status)
   }
 
-  /// Its real zombie is reaped at a time that we do not control, so nothing may look at that.
+  /// Drops the real ID of an ended orphan, whose real zombie is reaped at a time that the supervisor does not control.
   func forgetRealZombie() {
     assert(hasEnded, "a living process needs its real ID")
     (identifier, proxy) = (virtualIdentifier, nil)
   }
 
-  /// Forgets what exec, or the end of the process, has taken from it.
+  /// Forgets the descriptors, timers and other state that exec, or the end of the process, has taken from it.
   func forgetImage() {
     files = files.unshared()
     files.close { (try? copy(of: $0)) == nil }
@@ -108,7 +116,7 @@ final class TracedProcess {
     (hasExecuted, lastCall) = (true, nil)
   }
 
-  /// Our own descriptor for one of the process's open files.
+  /// Duplicates one of the process's descriptors into the supervisor, by `pidfd_getfd`.
   func copy(of number: Int32) throws(ProgramFailure) -> Descriptor {
     let handle = handle?.number ?? -ESRCH
     guard handle >= 0 else { throw .notStarted(call: "pidfd_open", code: -handle) }

@@ -39,7 +39,7 @@ extension TracedThread {
     return nil
   }
 
-  /// The path in a C string; see `FileName`.
+  /// Reads a C string as a path, keeping bytes that are no UTF-8 as `FileName` does; nil if it is not readable.
   func string(at pointer: Pointer<UInt8>) -> String? {
     text(at: pointer).map { FileName.text(of: $0) }
   }
@@ -69,7 +69,7 @@ extension TracedThread {
     }
   }
 
-  /// The instruction at an address, which may be the last of its mapping.
+  /// Decodes the instruction at an address, which may be the last of its mapping.
   func instruction(at address: Int) -> Instruction? {
     let code: [UInt8]? =
       read(Instruction.greatestLength, at: Pointer(address))

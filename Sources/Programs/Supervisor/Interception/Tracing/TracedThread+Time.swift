@@ -5,10 +5,10 @@ extension TracedThread {
   /// The time that the vDSO shows may be this far behind, which saves a write to the process at most calls.
   private static let mostStaleness: RawDuration = 2_000
 
-  /// How often its process can still read the clock in the vDSO; negative once a reading has trapped.
+  /// How often the thread's process can still read the clock in the vDSO; negative once a reading has trapped.
   var fastReadingsLeft: Int64 { process.clockAddress.flatMap { read($0) }?.readingsLeft ?? 0 }
 
-  /// Charges a stop that is no call, such as `rdtsc`.
+  /// Advances the clock for a stop that is no system call and does not end the thread's turn, such as `rdtsc`.
   func chargeWithinTurn(by clock: VirtualClock, isPolling: Bool) {
     guard clock.charge(isPolling: isPolling) else { return }
     load.noteCall(readings: isPolling ? 1 : 0)

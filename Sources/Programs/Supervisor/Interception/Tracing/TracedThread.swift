@@ -2,15 +2,15 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// A thread of a supervised program; unless it is the one that runs, it is in a ptrace stop.
+/// A thread of a supervised program, which is in a ptrace stop unless it is the one thread that runs.
 final class TracedThread {
   /// What ends a wait, besides its deadline and a signal.
   enum Wait: Equatable {
     case nothing
-    /// A descriptor may have become ready, or a process has ended.
+    /// The thread waits until a descriptor may have become ready, or a process has ended.
     case change
     case futex(FutexQueues.Waiter)
-    /// The child of `vfork` calls exec or ends.
+    /// The thread waits until its child from `vfork` calls exec or ends.
     case vfork(child: pid_t)
 
     var isOnFutex: Bool { if case .futex = self { true } else { false } }
@@ -19,36 +19,39 @@ final class TracedThread {
   /// What the supervisor remembers about a call while the thread is held in it.
   struct Call {
     let row: SystemCall
-    /// Whether it has been held before.
+    /// Whether the thread has already had to wait in this call.
     var hasWaited: Bool = false
     var deadline: ProgramInstant?
-    /// Whether it is a poll that waits only because so many before it were empty.
+    /// Whether the call is a non-blocking poll that is made to wait because so many before it were empty.
     var isDozing: Bool = false
-    /// Its result, if another thread has decided it.
+    /// The call's result, if that is already decided, as when another thread has woken a futex waiter.
     var result: Int?
-    /// How many bytes a write has moved.
+    /// How many bytes the call has read or written so far.
     var progress: Int = 0
-    /// Whether a time in its arguments is out of range.
+    /// Whether a time in the call's arguments is out of range, so that it fails with `EINVAL`.
     var isMalformed: Bool = false
-    /// The ID that goes into the lock for which it waits.
+    /// The thread ID to store in the priority-inheritance lock for which the call waits, once it gets the lock.
     var lockOwner: pid_t?
-    /// Our reading end of the named pipe that it waits to open.
+    /// The supervisor's own reading end of the named pipe that the call waits to open, which lets a writer's `open`
+    /// succeed.
     var standIn: Descriptor?
-    /// The fsync for which it waits.
+    /// The simulated fsync for which the call waits.
     var sync: SyncQueue.Sync?
-    /// Whether it names a file of a shared volume.
+    /// Whether the call names a file of a shared volume.
     var usesVolume: Bool = false
-    /// What it has asked of an NFS server.
+    /// The request to an NFS server for whose answer the call waits.
     var request: NFSRequest?
-    /// A signal ends the wait for a lock, unlike that for the server.
+    /// Whether an NFS server has denied the call a lock; a signal ends the wait for a lock, but not that for the
+    /// server.
     var wasDeniedLock: Bool = false
-    /// Where it appends, if its node has missed the appends of another.
+    /// The offset at which the call appends, if its node's NFS cache has missed the appends of another node.
     var staleEnd: Int?
   }
 
-  /// What is left to do when the kernel has executed a call.
+  /// The work that is left for when the real kernel has executed a call: mapping its result and restoring its
+  /// arguments.
   struct Sequel {
-    /// The result with which `finish` sends the thread back before its call; no errno is that large.
+    /// The result with which `finish` makes the thread repeat its call; no errno is that large.
     static let again: Int = -4_096
 
     /// The registers before the call was rewritten, if it was.
@@ -57,25 +60,25 @@ final class TracedThread {
   }
 
   var identifier: pid_t
-  /// Its real ID before any snapshot, which libc has in memory.
+  /// The thread's real ID before any snapshot was restored, which libc still has in memory.
   let originalIdentifier: pid_t
-  /// What `gettid` returns.
+  /// The ID that `gettid` returns, which is the same in every run.
   let virtualIdentifier: pid_t
   let process: TracedProcess
-  /// Its place in the order in which its program has started threads and processes, from one.
+  /// The thread's position, from one, in the order in which its program has started threads and processes.
   var number: Int = 0
-  /// Whether it has been stalled before its next turn already.
+  /// Whether the thread has already been stalled before its next turn, so that it is not stalled twice.
   var hasWaitedForTurn: Bool = false
   var registers: Registers = Registers()
-  /// The call that it is about to make; nil at any other stop.
+  /// The trapped call at which the thread is stopped; nil at any other stop.
   var call: Call?
-  /// Why it was held last; a thread that is runnable again may still be in a futex's queue.
+  /// What the thread last had to wait for; a thread that is runnable again may still be in a futex's queue.
   var wait: Wait = .nothing
   var isRunnable: Bool = true
-  /// Whether a signal was sent to it or its process since it last ran.
+  /// Whether a signal was sent to the thread or its process since the thread last ran.
   var mayHaveSignal: Bool = false
   var hasCalledExec: Bool = false
-  /// Whether the `Interrupter` has sent it a signal that it has not reported yet.
+  /// Whether the `Interrupter` has sent the thread a SIGSTOP that it has not reported yet.
   var awaitsInterruption: Bool = false
   var preemption: Preemptor.ThreadState = Preemptor.ThreadState()
   var load: ThreadLoad = ThreadLoad()
@@ -85,31 +88,32 @@ final class TracedThread {
   /// The registers with which the kernel restarts a call that was just answered with EINTR.
   var restart: Registers?
 
-  /// The first thread of a process has the ID of the process.
+  /// Creates a thread's record; without a virtual ID it is the first thread, and has that of its process.
   init(_ identifier: pid_t, virtual: pid_t? = nil, of process: TracedProcess) {
     (self.identifier, originalIdentifier, self.process) = (identifier, identifier, process)
     virtualIdentifier = virtual ?? process.virtualIdentifier
   }
 
-  /// Releases what acts for as long as it exists, since a snapshot keeps the threads that it has frozen.
+  /// Drops the NFS request and the pipe end of an ended thread's call, since a snapshot may keep the thread's record
+  /// alive.
   func end() {
     isRunnable = false
     call?.request = nil
     call?.standIn = nil
   }
 
-  /// Whether it is about to make a certain call, or held in it.
+  /// Whether the thread is stopped at a certain system call, or waits in it.
   func isIn(_ other: RealCall) -> Bool { call?.row.number == other.number }
 
-  /// Whether the call at which it has stopped is the one of its `attempt`.
+  /// Whether the thread's current call is a new try of the blocking lock or IPC call in `attempt`.
   var isRetrying: Bool { attempt?.stack == registers.stack }
 
-  /// The signals that it could take now if it did not block them.
+  /// The mask of the signals that are pending for the thread or its process, whether or not they are blocked.
   var pendingSignals: UInt64 {
     ProcessFile("status", of: identifier).signalSets(["SigPnd", "ShdPnd"]).reduce(0, |)
   }
 
-  /// Lets it run, with a signal if that is not zero.
+  /// Resumes the stopped thread, delivering a signal unless that is zero.
   func proceed(with signal: Int32 = 0) {
     if let debugger = process.debugger { return debugger.resume(self, with: signal) }
     trace(sequel == nil && process.hasFilter ? .resume : .resumeToCall, data: Int(signal))
@@ -122,7 +126,8 @@ final class TracedThread {
     preemption.noteWait()
   }
 
-  /// Prepares the end of its stop at a call that does not wait.
+  /// Sets the thread's registers so that its trapped call gets a treatment when it is resumed; the treatment must not
+  /// be a wait.
   func apply(_ treatment: Treatment) {
     switch treatment {
     case .execute: return
@@ -149,7 +154,7 @@ final class TracedThread {
     registers.storeCall(in: identifier)
   }
 
-  /// Goes back before the call at which it has stopped, so that a pending signal comes first.
+  /// Moves the thread back before the call at which it has stopped, so that a pending signal is handled first.
   func postponeCall() {
     awaitsInterruption = false
     transferRegisters(.getRegisters)
@@ -158,7 +163,7 @@ final class TracedThread {
     transferRegisters(.setRegisters)
   }
 
-  /// Runs the sequel at the end of a call, and gives the program its arguments back.
+  /// Maps the result of a call that the real kernel has executed, and gives the program its original arguments back.
   func finishCall() {
     guard let sequel = sequel.take() else { return }
     // The result may take the register of the first argument.
@@ -178,7 +183,7 @@ final class TracedThread {
     RealCall.ptrace(request.rawValue, Int(identifier), address, data)
   }
 
-  /// Copies the registers from the thread, or to it.
+  /// Reads the thread's real registers into `registers`, or writes them back, as the request says.
   func transferRegisters(_ request: TraceRequest) {
     if request == .getRegisters {
       registers.load(from: identifier)
@@ -187,13 +192,14 @@ final class TracedThread {
     }
   }
 
-  /// Whether a stop at a call is at its beginning.
+  /// Whether the thread is stopped at the entry of a system call.
   var isEnteringCall: Bool { kindOfStop == 1 }
   var isLeavingCall: Bool { kindOfStop == 2 }
-  /// Whether it will end a call before it runs an instruction; a birth leaves a sequel.
+  /// Whether the thread is inside a system call, and so will leave that before it runs an instruction.
   var isInCall: Bool { sequel != nil || [1, 3].contains(kindOfStop) }
 
-  /// `PTRACE_SYSCALL_INFO_…`.
+  /// The kind of the thread's stop, as a `PTRACE_SYSCALL_INFO_` constant: 1 at a call's entry, 2 at its exit, 3 at
+  /// seccomp.
   private var kindOfStop: UInt8 {
     var kind: UInt8 = 0
     withUnsafeMutablePointer(to: &kind) {
@@ -202,7 +208,7 @@ final class TracedThread {
     return kind
   }
 
-  /// The number that comes with an event, such as the ID of a new thread.
+  /// The number that comes with a ptrace event, such as the ID of a new thread.
   var eventMessage: pid_t {
     var message = 0
     withUnsafeMutablePointer(to: &message) {

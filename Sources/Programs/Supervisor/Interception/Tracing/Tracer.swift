@@ -3,7 +3,7 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Runs one thread to its next stop, and follows the calls, signals and births on the way.
+/// Runs one thread under ptrace to its next stop, and handles the calls, signals and new threads on the way.
 final class Tracer {
   let kernel: SimulatedKernel
   private let calls: CallTable
@@ -11,12 +11,12 @@ final class Tracer {
   private let watchdog: Watchdog
   private let preemptor: Preemptor
   private let pacer: Pacer
-  /// What the running thread has reported while it was stepped.
+  /// A stop or death that the running thread reported while it was single-stepped, and that has yet to be handled.
   private var earlyReport: Reaper.Report?
-  /// New threads whose first stop came before their parent's event.
+  /// The IDs of new threads whose first stop was reported before their parent's `clone` event.
   private var earlyStops: [pid_t] = []
 
-  /// Whether something else could have happened in the program while a thread of it was found spinning.
+  /// Whether a timer or another thread could have acted when a thread was stopped at the spin limit.
   private(set) var hasStarvedOthers: Bool = false
 
   init(of kernel: SimulatedKernel, watchdog: Watchdog) {
@@ -26,7 +26,7 @@ final class Tracer {
     pacer = Pacer(kernel: kernel, preemptor: preemptor)
   }
 
-  /// Takes over the child that has just called exec.
+  /// Begins to trace the program's first process, which has just called exec.
   func adoptFirstProcess() throws(ProgramFailure) {
     assert(kernel.table.births == 0, "a program has one first process")
     let thread: TracedThread = kernel.table.addProcess(kernel.table.group, parent: nil)
@@ -39,7 +39,8 @@ final class Tracer {
     prepareImage(of: thread)
   }
 
-  /// The same for a command that joins the program, given the reading end of its output; returns its number.
+  /// Begins to trace a command that was started beside the program, and returns its number; `output` is the pipe of its
+  /// log.
   func adopt(command identifier: pid_t, writingTo output: Descriptor) throws(ProgramFailure) -> Int
   {
     if let report = reaper.nextReport(of: identifier), !report.isStop {
@@ -54,7 +55,8 @@ final class Tracer {
     return number
   }
 
-  /// Decides a thread's call, and lets it run to its next one; false if the world must catch up first.
+  /// Decides a thread's call and lets it run to its next one; returns false if the simulation's time must catch up
+  /// first.
   ///
   /// A call is decided just before its thread runs, so what was ready then still is.
   func takeTurn(of thread: TracedThread) -> Bool {
@@ -70,7 +72,7 @@ final class Tracer {
     return true
   }
 
-  /// Holds a thread, or prepares the end of its stop and returns true.
+  /// Applies the decision on a thread's call; returns true if the thread can be resumed, and false if it has to wait.
   private func carryOut(_ treatment: Treatment, for thread: TracedThread) -> Bool {
     let treatment: Treatment = kernel.log?.observing(treatment, of: thread) ?? treatment
     pacer.observe(treatment, of: thread)
@@ -162,7 +164,8 @@ final class Tracer {
     return true
   }
 
-  /// The same after a stop that the thread has come to by itself.
+  /// Resumes a thread after an emulated instruction, unless it is preempted for looping on such; returns whether its
+  /// turn goes on.
   private func goOn(afterStopOf thread: TracedThread) -> Bool {
     watchdog.interrupter.noteProgress()
     return goOn(thread, after: preemptor.noteStop(of: thread))
@@ -176,7 +179,7 @@ final class Tracer {
     return thread.identifier != thread.process.identifier || !kernel.table.hasSiblings(thread)
   }
 
-  /// Looks at a trapped call; returns whether the turn goes on.
+  /// Handles a thread's stop at a system call, deciding an immediate call at once; returns whether the turn goes on.
   private func trap(_ thread: TracedThread) -> Bool {
     thread.transferRegisters(.getRegisters)
     (thread.restart, thread.process.lastCall) = (nil, thread.registers)
@@ -201,13 +204,16 @@ final class Tracer {
     return goOn(thread, after: .goesOn)
   }
 
-  /// Whether a failpoint ends the turn before a call; one that only the call log traps must not move the run.
+  /// Whether a thread must stop before a call because it has reached a failpoint, at which a fault may strike.
+  ///
+  /// A call that is trapped only for the call log does not count, since the log must not change the run.
   private func awaitsFaults(before row: SystemCall) -> Bool {
     guard case .trap = calls.handling(of: row).action else { return false }
     return !kernel.streams.step.failpoints.isEmpty
   }
 
-  /// Acts on a signal, which may stop the process or stand for an instruction; returns whether the turn goes on.
+  /// Handles a thread's stop at a signal, which may be an interruption, a breakpoint or a trapped instruction; returns
+  /// whether the turn goes on.
   private func deliver(_ signal: Int32, to thread: TracedThread) -> Bool {
     switch signal {
     case PtraceEvent.callSignal:
@@ -234,7 +240,9 @@ final class Tracer {
     return true
   }
 
-  /// Notes the function that a thread is in; an interpreter knows better, and is asked for its traceback.
+  /// Records the function in which a thread has reached the spin limit, and kills the program.
+  ///
+  /// An interpreter gets SIGINT instead, so that it prints its traceback.
   private func locateSpin(of thread: TracedThread) {
     thread.transferRegisters(.getRegisters)
     let location = CodeLocation(of: thread.registers.instruction, in: thread.identifier)

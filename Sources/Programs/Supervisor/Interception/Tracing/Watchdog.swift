@@ -3,34 +3,37 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// Kills a program whose running thread does not come back to the supervisor.
+/// Kills a program whose running thread computes or blocks beyond the spin limit, or exceeds the memory limit.
 ///
 /// The supervisor waits for that thread without a timeout, so one background thread looks at all programs.
 final class Watchdog: Sendable {
-  /// What was seen of the thread that has been running since an earlier look.
+  /// What the watchdog has seen of a thread that is still in the same turn as at an earlier check.
   private struct Suspicion {
     let turn: Int
     let processorTime: RawDuration
     var sleep: RawDuration = 0
   }
 
-  /// The single steps so far, and the processor time that they took of the program.
+  /// The single steps of the program so far, and the processor time that they took, which does not count against its
+  /// limits.
   private struct Stepping {
     var isUnderWay: Bool = false
     var steps: Int64 = 0
     var time: RawDuration = 0
   }
 
-  /// How many looks a program that spins has left to say where.
+  /// How many more checks a program that has reached the spin limit gets to print a traceback before it is killed.
   private static let lastLooks: Int = 20
 
-  /// The processor time of each process at the first and at the latest look within one stretch.
+  /// The processor time of each process at the first and the latest check since the program last showed a sign of life.
   private struct Stretch {
     let number: Int
     var times: [pid_t: (first: RawDuration, latest: RawDuration)] = [:]
   }
 
-  /// An endless loop with a garbage collector does make calls, so a stretch without a sign of life has a limit too.
+  /// How many times the spin limit a program may use without pausing, writing output or reading the clock.
+  ///
+  /// An endless loop with a garbage collector does make calls, so the limit between two calls would never end it.
   private static let spinsPerStretch: Int64 = 3
   /// The real time between two checks of the limits, which read `/proc` and so are rarer than the `Interrupter`'s.
   private static let interval: RawDuration = 12 * Interrupter.interval
@@ -47,21 +50,22 @@ final class Watchdog: Sendable {
     return thread
   }
 
-  /// The `Interrupter` comes first, so that a thread can be preempted at the limit.
+  /// The time that a thread gets beyond the spin limit, in which the `Interrupter` can preempt it before it is killed.
   private static let grace: RawDuration = 200_000_000
 
   let interrupter: Interrupter
   let limits: ProgramLimits
   private let leader: Atomic<pid_t>
   private var group: pid_t { leader.load(ordering: .relaxed) }
-  /// The number of the turn in the upper half, and the running thread, or zero, in the lower.
+  /// The number of the current turn in the upper 32 bits, and the running thread's ID, or zero, in the lower.
   private let turn: Atomic<Int> = Atomic(0)
   /// The process of the running thread.
   private let process: Atomic<pid_t> = Atomic(0)
   let node: String
   private let isHeld: Atomic<Bool> = Atomic(false)
   private let signsOfLife: Atomic<Int> = Atomic(0)
-  /// How often the program has been idle: now, and at the last sample.
+  /// How often the program has been idle so far; if that equals `sampledPauses`, it has been busy since the last
+  /// sample.
   private let idlePauses: Atomic<Int> = Atomic(0)
   private let sampledPauses: Atomic<Int> = Atomic(-1)
   private let stepping: Mutex<Stepping> = Mutex(Stepping())
@@ -78,19 +82,20 @@ final class Watchdog: Sendable {
     Self.all.withLock { $0.append(self) }
   }
 
-  /// No thread survives `fork`.
+  /// Starts the watchdog's thread again in a fork of Orrery, since no thread survives `fork`.
   static func restartAfterFork() { _ = startThread() }
 
-  /// Watches a fork of the program from now on.
+  /// Watches another process group from now on, after the program was restored from a snapshot.
   func move(toGroup group: pid_t) { leader.store(group, ordering: .relaxed) }
 
   /// Why the program was killed, if it was.
   var verdict: ProgramFailure? { state.withLock { $0.verdict } }
 
-  /// The thread that ran then, and its process.
+  /// The names of the thread that was running when the program was killed, and of its process.
   var blamedThread: String? { blamed.withLock { $0 } }
 
-  /// What a single step costs on this machine; the supervisor's share is about that of the program.
+  /// The mean real time of a single step on this machine: twice the program's share, since the supervisor's is about
+  /// equal.
   var stepCost: RawDuration { stepping.withLock { 2 * $0.time / max(1, $0.steps) } }
 
   /// Keeps the single steps of some work from counting against the limits; under emulation they are very slow.
@@ -105,7 +110,7 @@ final class Watchdog: Sendable {
     stepping.withLock { $0 = Stepping(steps: $0.steps + steps, time: $0.time + time) }
   }
 
-  /// Lets no limit apply while a debugger holds the program, nor add up the processor time of its stops.
+  /// Runs `work`, during which a debugger holds the program, without applying any limit or adding up processor time.
   func holding(_ work: () -> Void) {
     isHeld.store(true, ordering: .relaxed)
     work()
@@ -128,7 +133,7 @@ final class Watchdog: Sendable {
     idlePauses.store(clock.pauses.idle, ordering: .relaxed)
   }
 
-  /// Notes that no thread runs.
+  /// Notes that no thread of the program runs, so that no limit applies until the next turn.
   func pause() { beginTurn(of: 0, in: 0) }
 
   /// Stops watching; call before the process group can cease to exist.

@@ -3,12 +3,13 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// One of the two files of `sendfile`, `splice`, `tee` or `copy_file_range`.
+/// The source or the target of a call that copies between descriptors: `sendfile`, `splice`, `tee` or
+/// `copy_file_range`.
 struct CopyEnd {
   let number: Int32
   let file: any OpenFile
   let copy: Descriptor
-  /// Where the program keeps the offset; null if that of the descriptor counts.
+  /// Where the program keeps the file offset for the copy; null if the descriptor's own offset is used.
   let offset: Pointer<Int>
   /// The offset at which the copy begins; zero for a file that has none.
   let start: Int
@@ -31,15 +32,15 @@ struct CopyEnd {
 
   var socket: SocketFile? { file as? SocketFile }
 
-  /// Whether it is a socket of datagrams or packets, for which copies are not simulated.
+  /// Whether the file is a socket of datagrams or packets, for which copies are not simulated.
   var keepsMessageBounds: Bool { socket.map { !$0.socket.isStream } ?? copy.keepsMessageBounds }
 
-  /// Whether Linux can copy from and to its kind of file.
+  /// Whether Linux can copy from and to this kind of file.
   var isSuitable: Bool {
     file.isSeekable ? !status.isDirectory : isPipe || isSocket || status.isRegular
   }
 
-  /// Moves its offset, if it has one, behind some bytes that were copied.
+  /// Moves the file's offset, if it has one, past `count` bytes that were copied.
   func advance(by count: Int, in thread: TracedThread) {
     guard offset.isNull else {
       thread.write(start + count, to: offset)
@@ -48,7 +49,7 @@ struct CopyEnd {
     if status.isRegular { lseek(copy.number, start + count, SEEK_SET) }
   }
 
-  /// The next bytes of the real file, which stay unread; nil if the supervisor is out of descriptors.
+  /// Returns the next bytes of the real file without consuming them; nil if the supervisor is out of descriptors.
   func peek(atMost limit: Int) -> [UInt8]? {
     guard isPipe || isSocket else {
       let left: Int = status.isRegular ? max(0, copy.status.st_size - start) : limit

@@ -3,7 +3,7 @@ import OrreryLinux
 import OrreryPlatform
 
 extension Descriptor {
-  /// `SO_RCVTIMEO` or `SO_SNDTIMEO` in nanoseconds; nil if it is not set, or this is no socket.
+  /// The socket's `SO_RCVTIMEO` or `SO_SNDTIMEO`; nil if that is not set, or this is no socket.
   func timeout(_ option: Int32) -> RawDuration? {
     var (time, size) = (timeval(), socklen_t(MemoryLayout<timeval>.size))
     guard getsockopt(number, SOL_SOCKET, option, &time, &size) == 0 else { return nil }
@@ -11,7 +11,7 @@ extension Descriptor {
     return span == 0 ? nil : span
   }
 
-  /// Whether it is a socket that listens.
+  /// Whether the descriptor is a listening socket.
   var isListening: Bool {
     var (value, size) = (Int32(0), socklen_t(4))
     return getsockopt(number, SOL_SOCKET, SO_ACCEPTCONN, &value, &size) == 0 && value != 0
@@ -24,10 +24,12 @@ extension Descriptor {
     return Int(count)
   }
 
-  /// The access mode and status flags of its open file.
+  /// The access mode and status flags of the open file, as `F_GETFL` gives them.
   var flags: Int32 { fcntl(number, F_GETFL) }
 
-  /// Whether a change of one's status flags shows in the other; `kcmp` would tell too, but not every kernel has it.
+  /// Whether two descriptors refer to the same open file description.
+  ///
+  /// It flips a status flag of one and looks at the other, since not every kernel has `kcmp`.
   func isSameOpenFile(as other: Descriptor) -> Bool {
     let flags: Int32 = fcntl(number, F_GETFL)
     guard fcntl(other.number, F_GETFL) == flags else { return false }

@@ -9,9 +9,9 @@ import OrreryPlatform
 /// The kernel chooses all numbers. The table follows dup, close, fork and exec, and a file ends with its last entry.
 /// A file with state of its own is entered when it is opened, and any other when a call first asks for it.
 final class DescriptorTable {
-  /// In the order of their numbers, which is the order in which they become ready within one instant.
+  /// The open files by ascending descriptor, which is the order in which they become ready within one instant.
   private(set) var all: SortedMap<Int32, any OpenFile> = SortedMap()
-  /// Whether a timerfd or signalfd has ever been among them; looking for those is costly.
+  /// Whether the table has ever held a timerfd or signalfd; if not, the costly search for those is skipped.
   private(set) var hasReadableFiles: Bool = false
   let inFlight: FilesInFlight
 
@@ -27,7 +27,9 @@ final class DescriptorTable {
     return copy
   }
 
-  /// Set nil before the process closes a descriptor: our copy of it would keep a pipe open.
+  /// The open file behind a descriptor.
+  ///
+  /// Set it to nil before the process closes the descriptor, or the supervisor's duplicate would keep a pipe open.
   subscript(number: Int32) -> (any OpenFile)? {
     get { all[number] }
     set {
@@ -37,7 +39,7 @@ final class DescriptorTable {
     }
   }
 
-  /// Closes descriptors in the order of their numbers.
+  /// Removes the descriptors that `isClosed` selects, in ascending order.
   func close(where isClosed: (Int32) -> Bool) {
     for number in all.keys where isClosed(number) { all[number] = nil }
     inFlight.dropLostPassengers()
@@ -58,7 +60,8 @@ extension SimulatedKernel {
     return process.files[number]
   }
 
-  /// The only place that tells the kinds of real files apart.
+  /// Wraps a duplicate of a program's descriptor in the `OpenFile` for its kind of file; nothing else tells the kinds
+  /// apart.
   private func recognize(_ copy: Descriptor) -> any OpenFile {
     let status: stat = copy.status
     if let stream = files[status.inode]?.output { return OutputFile(copy, stream: stream) }

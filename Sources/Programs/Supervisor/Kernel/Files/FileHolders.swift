@@ -3,9 +3,9 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// Which files of a node's disk its processes have open or mapped, as the real kernel tells.
+/// Finds out from the real kernel which files of a node's disk its processes have open or mapped.
 struct FileHolders {
-  /// What a shared mapping shows of a file.
+  /// The range of a file on a node's disk that a shared memory mapping covers.
   struct MappedPart {
     let disk: NodeDisk
     let file: DataFile
@@ -17,7 +17,7 @@ struct FileHolders {
   let kernel: SimulatedKernel
   let disk: NodeDisk
 
-  /// Lets a disk ask the programs of the nodes that have it.
+  /// Lets a simulated disk ask which of its files are open or mapped by the programs of the nodes that use it.
   static func watch(_ disk: NodeDisk, on hosts: @escaping () -> [Host]) {
     let all = { [unowned disk] () -> [FileHolders] in
       hosts().compactMap(\.program).map { FileHolders(kernel: $0.kernel, disk: disk) }
@@ -26,7 +26,7 @@ struct FileHolders {
     disk.writablyMappedFiles = { Set(all().flatMap(\.writablyMapped)) }
   }
 
-  /// The numbers of the files without a name that are open or mapped.
+  /// The numbers of the disk's deleted files that a process still has open or mapped.
   var orphans: Set<Int> {
     var inodes: Set<ino_t> = []
     for thread in kernel.table.oneThreadOfEachProcess {
@@ -49,7 +49,7 @@ struct FileHolders {
     return Set(parts.filter(\.isWritable).map(\.file.number))
   }
 
-  /// The parts of files that lie behind some addresses of a thread.
+  /// The ranges of the disk's files that a thread has mapped as shared memory within some addresses.
   func mappedParts(of thread: TracedThread, at addresses: Range<Int>) -> [MappedPart] {
     mappings(of: thread, onlyShared: true).compactMap { mapping in
       let part: Range<Int> = mapping.addresses.clamped(to: addresses)
@@ -68,6 +68,8 @@ struct FileHolders {
       .filter { $0.offset < 1 << 56 && mayBeOnDisk($0) }
   }
 
+  /// Whether a mapping's path lies on this disk.
+  ///
   /// An inode number alone could be that of a file on another device.
   private func mayBeOnDisk(_ mapping: Mapping) -> Bool {
     guard let host = kernel.host else { return false }
@@ -80,7 +82,9 @@ struct FileHolders {
       && (mapping.isShared || mapping.path.hasSuffix(" (deleted)"))
   }
 
-  /// The path may have been removed; the number may be another than `stat` gives, as on overlayfs.
+  /// Opens the file behind a mapping, by its path or else by its inode number.
+  ///
+  /// The path may have been removed, and on overlayfs the number may differ from what `stat` gives.
   private func handle(of mapping: Mapping) -> Descriptor? {
     kernel.view.open(mapping.path)
       ?? disk.mapped.lazy.compactMap(\.mapped?.handle).first { $0.status.st_ino == mapping.inode }

@@ -4,26 +4,29 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// What the simulated kernel keeps about real files outside the disk.
+/// What the simulated kernel remembers about real files that are not on a node's simulated disk, such as their virtual
+/// inode numbers.
 ///
-/// It is the kernel's only map from real inodes, which change in a branch of a snapshot. So whatever is stored in
-/// a `Record` follows its file there.
+/// It is the kernel's only map from real inodes, which change in a branch of a snapshot. So whatever is stored in a
+/// `Record` follows its file there.
 final class FileTable {
   final class Record {
-    /// The inode number that programs see, once one has asked.
+    /// The virtual inode number that programs see; nil until a program has asked for it.
     fileprivate var number: Int?
-    /// Nil until a call has changed the file.
+    /// The file's virtual owner and times; nil until a call has changed the file.
     var attributes: FileAttributes?
-    /// The stream of the program's `Streams` that it is.
+    /// The file's number among the program's `Streams`, if it is stdout, stderr or another captured output.
     var output: Int?
-    /// By access mode, since the two ends of a pipe have one inode.
+    /// The owners that `F_SETOWN` has set, by access mode, since the two ends of a pipe have one inode.
     var owners: [Int32: FileOwner] = [:]
-    /// What `listen` was given for a Unix socket.
+    /// The backlog that `listen` was given, if the file is a Unix socket.
     var backlog: Int32?
   }
 
   private var records: [Inode: Record] = [:]
-  /// The folders of the layer by their paths: an overlay gives a folder a new inode once it has left the cache.
+  /// The records of the folders in the node's writable overlay, by path.
+  ///
+  /// An overlay gives a folder a new inode once it has left the kernel's cache.
   private var folders: [String: Record] = [:]
   /// The next virtual inode number; they begin far above those that a node's disk gives its files.
   private var nextNumber: Int = 1_000_000
@@ -38,7 +41,7 @@ final class FileTable {
     return new
   }
 
-  /// Files are numbered in the order of sight.
+  /// Returns a file's virtual inode number; files are numbered in the order in which programs first see them.
   @discardableResult
   func number(of inode: Inode) -> Int {
     if let known = records[inode]?.number { return known }
@@ -47,7 +50,9 @@ final class FileTable {
     return nextNumber
   }
 
-  /// A file that is first seen in a listing is numbered by its place, so that no sibling moves another's number.
+  /// Returns the virtual inode number of a file that appears in a directory listing.
+  ///
+  /// A new one is a hash of the directory and the name, so that other entries do not shift it.
   func number(of inode: Inode, named name: [UInt8], in directory: Int) -> Int {
     if let known = records[inode]?.number { return known }
     var digest: Digest = Digest()
@@ -58,7 +63,9 @@ final class FileTable {
     return number
   }
 
-  /// Call before a file is numbered, so that a folder of the layer gets the record that its path had.
+  /// Gives a folder of the node's overlay the record that its path had, although its inode may have changed.
+  ///
+  /// Call it before the file is numbered.
   func recognize(_ status: stat, inLayerAt path: @autoclosure () -> String?) {
     guard status.isDirectory, records[status.inode]?.number == nil, let path = path() else {
       return
@@ -67,12 +74,13 @@ final class FileTable {
     folders[path] = records[status.inode]
   }
 
-  /// Call after a rename, since another folder may now take the name.
+  /// Forgets the records of the folders at and below a path; call it after a rename, since another folder may now take
+  /// the name.
   func forgetFolders(within path: String) {
     folders = folders.filter { !$0.key.isPath(within: path) }
   }
 
-  /// Follows files to the inodes that they have in a branch.
+  /// Moves the records to the new inodes that their files have after a snapshot was restored.
   func follow(_ moves: [Inode: Inode]) { records.follow(moves) }
 }
 #endif

@@ -16,20 +16,21 @@ final class FileView {
     root = Descriptor.open(path, flags: Linux.pathOnly)
   }
 
-  /// A path made absolute, from a directory's descriptor or else the working directory.
+  /// Makes a thread's path absolute, starting from a directory's descriptor or else from its working directory.
   func whole(_ path: String, in folder: Int32 = AT_FDCWD, for thread: TracedThread) -> String {
     guard !path.hasPrefix("/") else { return path }
     let link: String = "/proc/\(thread.identifier)/" + (folder == AT_FDCWD ? "cwd" : "fd/\(folder)")
     return (FileTree.link(at: link) ?? "") + (path.isEmpty ? "" : "/\(path)")
   }
 
-  /// A descriptor that only names the file at a path.
+  /// Opens a path of the node with `O_PATH`, which gives a descriptor that only names the file.
   func open(_ path: String) -> Descriptor? {
     let number: Int = openNumber(path, resolving: 0)
     return number < 0 ? nil : Descriptor(owning: Int32(number))
   }
 
-  /// The result of `openat2` in the node's root, with further `RESOLVE_` flags.
+  /// Opens a path within the node's root by `openat2` with further `RESOLVE_` flags; returns the descriptor or a
+  /// negated errno.
   func openNumber(_ path: String, resolving flags: Int) -> Int {
     root?.openAsRoot(path, resolving: flags) ?? -Int(EBADF)
   }
@@ -48,7 +49,7 @@ final class FileView {
     return FileTree.names(in: "/proc/self/fd/\(handle.number)")
   }
 
-  /// The status of a path whose folders are no links; that of a link itself, if it ends in one.
+  /// The `lstat` of a path of the node whose folders are no symbolic links; nil if nothing is there.
   func status(of path: String) -> stat? {
     var status: stat = stat()
     return fstatat(root?.number ?? -1, FileName.bytes(of: "." + path), &status, AT_SYMLINK_NOFOLLOW)
@@ -68,7 +69,7 @@ extension FileView {
     return number == -Int(ELOOP)
   }
 
-  /// An absolute path without links and dots; nil if it leads to a pipe or a file without a name.
+  /// Resolves the symbolic links and dots in an absolute path; nil if it leads to a pipe or a deleted file.
   ///
   /// `passing` is given each link on the way.
   func resolve(
@@ -105,7 +106,7 @@ extension FileView {
       }
   }
 
-  /// Where a path points whose folders are no links; nil if it is no link.
+  /// The target of the symbolic link at a path whose folders are no links; nil if it is no link.
   private func target(of parts: [Substring], in call: CallContext) -> String? {
     guard parts[0] == "proc" else {
       return open("/" + parts.dropLast().joined(separator: "/")).flatMap { folder in
@@ -125,7 +126,8 @@ extension FileView {
 }
 
 extension TracedThread {
-  /// What a path of its node is for this process, if the folders in it are no links.
+  /// The path by which the supervisor reaches a file that this thread sees at `path`, if the folders in it are no
+  /// links.
   func real(_ path: String) -> String { "/proc/\(identifier)/root\(path)" }
 }
 #endif

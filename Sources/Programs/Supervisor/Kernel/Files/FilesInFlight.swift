@@ -2,23 +2,25 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The open files that are on their way through Unix sockets, and that no process may hold meanwhile.
+/// Keeps alive the simulated files whose descriptors are being passed through Unix sockets, while no process may hold
+/// them.
 final class FilesInFlight {
-  /// A file with state of its own, and how to recognize its real descriptor on arrival.
+  /// A simulated file that was sent through a Unix socket, and how to recognize its real descriptor on arrival.
   struct Passenger {
     private enum Mark {
-      /// The inode of a socket's placeholder, and an epoll instance that reports it for as long as it is open.
+      /// A socket is recognized by its placeholder's inode; the epoll instance reports that for as long as it is open.
       case socket(Inode, watch: Descriptor)
-      /// All other placeholders have the same inode; nobody can tell that a copy keeps them open.
+      /// Other placeholders share one inode, so they are recognized by a duplicate, which no program can notice.
       case copy(Descriptor)
-      /// A copy would keep the `flock` of a directory that is never received.
+      /// A directory is recognized by its inode, since a duplicate would keep its `flock` if it is never received.
       case directory(Inode)
     }
 
     let file: any OpenFile
     private let mark: Mark
 
-    /// Nil if the supervisor is out of descriptors.
+    /// Prepares to recognize a file by the real descriptor that is sent for it; nil if the supervisor is out of
+    /// descriptors.
     init?(_ file: any OpenFile, placeholder: Descriptor) {
       self.file = file
       guard file.isSocket else {
@@ -37,7 +39,7 @@ final class FilesInFlight {
       guard result == 0 else { return nil }
     }
 
-    /// Whether the kernel has dropped the placeholder with its message, and no process has it either.
+    /// Whether the real kernel has dropped the socket's descriptor with its message, and no process has it either.
     fileprivate var isLost: Bool {
       guard case .socket(_, let watch) = mark else { return false }
       return watch.ready(for: POLLIN) == 0
@@ -51,10 +53,10 @@ final class FilesInFlight {
     }
   }
 
-  /// In the order in which they were sent; they stay open although their senders close them.
+  /// The files in flight, in the order in which they were sent; they stay open although their senders close them.
   var passengers: [Passenger] = []
 
-  /// The file for a descriptor that a process has received; nil if it has no state of its own.
+  /// Returns the simulated file for a descriptor that a process has received; nil if it is an ordinary real file.
   func arrival(of placeholder: Descriptor, isPeeking: Bool) -> (any OpenFile)? {
     guard let index = passengers.firstIndex(where: { $0.has(placeholder: placeholder) }) else {
       return nil

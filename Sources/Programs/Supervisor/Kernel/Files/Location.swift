@@ -3,25 +3,26 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// A path or descriptor that a call of a real server names, read and resolved once for all that the call does.
+/// A path or descriptor in the arguments of a real server's system call, which is read and resolved only once for that
+/// call.
 final class Location {
   /// A real file, and the location by which it was found.
   struct File {
     let status: stat
     let location: Location
 
-    /// Whether Orrery or a program has made or changed it for this run; a folder of a service counts as that.
+    /// Whether Orrery or a program has made or changed the file in this run; a system service's folder counts as such.
     var isMadeByRun: Bool {
       if !status.isRegular, let mark = OwnerMark(of: status) { return mark == .node }
       return status.st_nlink == 0 || location.isOfRun(status)
     }
   }
 
-  /// Nil if the program's memory cannot be read; empty if it names its descriptor.
+  /// The path as the program gave it; nil if its memory cannot be read, and empty if the call names only a descriptor.
   let text: String?
-  /// The directory that a relative path begins in, or the file itself.
+  /// The descriptor of the directory in which a relative path begins, or of the file itself if the path is empty.
   let descriptor: Int32
-  /// Whether a symbolic link at its end is followed.
+  /// Whether a symbolic link at the end of the path is followed.
   let follows: Bool
   private let call: CallContext
 
@@ -37,7 +38,7 @@ final class Location {
 
   var isDescriptor: Bool { text == "" && descriptor != AT_FDCWD }
 
-  /// The absolute path, with its links.
+  /// The absolute path, with its symbolic links not yet resolved.
   private(set) lazy var whole: String = call.kernel.view.whole(
     text ?? "", in: descriptor, for: call.thread)
 
@@ -46,18 +47,18 @@ final class Location {
     $0.isEmpty ? whole : call.kernel.view.resolve(whole, follows: follows, in: call)
   }
 
-  /// Its way through `/proc` and `/sys`; nil if it cannot enter them.
+  /// How the path resolves within the simulated `/proc` and `/sys`; nil if it cannot lead there.
   private(set) lazy var walk: ProcWalk? = ProcCalls(call).walk(self)
 
-  /// The disk that journals its name, and what that calls it.
+  /// The simulated disk on which the path lies, and the path's name on that disk; nil if it is on none.
   var diskEntry: (disk: NodeDisk, name: String)? {
     text == "" ? nil : resolved.flatMap(call.host.diskEntry)
   }
 
-  /// The resolved path, if that lies in the node's layer.
+  /// The resolved path, if it lies in the node's writable overlay over the machine's or the image's files.
   var layerPath: String? { resolved.flatMap { call.host.layout.isInLayer($0) ? $0 : nil } }
 
-  /// Our own descriptor for the real file that is there now.
+  /// A descriptor of the supervisor for the real file that is at this location now.
   var handle: Descriptor? {
     if isDescriptor { return try? call.process.copy(of: descriptor) }
     if let resolved { return call.kernel.view.open(resolved) }
@@ -68,14 +69,14 @@ final class Location {
     return Descriptor.open("/proc/" + real, flags: Linux.pathOnly)
   }
 
-  /// The real file that is there now.
+  /// The real file that is at this location now; nil if there is none.
   var file: File? {
     let status: stat? =
       isDescriptor || resolved == nil ? handle?.status : resolved.flatMap(call.kernel.view.status)
     return status.map { File(status: $0, location: self) }
   }
 
-  /// The directory that has its name.
+  /// The directory that contains the path's last component.
   var folder: File? {
     guard let path = resolved.map(FileTree.folder) else { return nil }
     let location: Location = Location(path.isEmpty ? "/" : path, follows: true, in: call)
@@ -83,7 +84,9 @@ final class Location {
     return location.file
   }
 
-  /// The place of a file tells, and never its real times, which anything on the machine may change.
+  /// Whether the file at this location was made in this run, judged by where it lies.
+  ///
+  /// Its real times cannot tell, since anything on the machine may change them.
   private func isOfRun(_ status: stat) -> Bool {
     // Pipes and sockets have no path.
     guard let path = resolved, path.hasPrefix("/") else { return !whole.hasPrefix("anon_inode:") }
@@ -97,9 +100,10 @@ final class Location {
     return !path.isPath(within: NodePaths.scenario)
   }
 
-  /// Decides a call by where the path leads, and fails it if the path gets lost in `/proc` or `/sys`.
+  /// Decides a call by where the path leads: into `/proc` or `/sys`, to a pseudo-terminal, or to a real file.
   ///
-  /// Without `atTerminal`, a pseudo-terminal is treated as a real path, at which there is nothing.
+  /// A path that names nothing in `/proc` or `/sys` fails. Without `atTerminal`, a pseudo-terminal is treated as a real
+  /// path, at which there is nothing.
   func decide(
     inProc: (ProcWalk.ResolvedEntry) -> Treatment,
     atTerminal: ((TerminalCalls.Device) -> Treatment)? = nil,
@@ -121,24 +125,26 @@ final class Location {
 }
 
 extension CallContext {
-  /// The path in an argument, relative to the working directory.
+  /// The path in the call's argument at an index, relative to the working directory.
   func path(_ index: Int, follows: Bool = true) -> Location {
     Location(thread.string(at: self[index]), follows: follows, in: self)
   }
 
-  /// The descriptor of a directory in an argument, and the path in the next; a null path names the descriptor.
+  /// The location that an `…at` call names by a directory's descriptor at an index and a path in the next argument.
+  ///
+  /// A null path names the descriptor itself.
   func pathAt(_ index: Int, follows: Bool = true) -> Location {
     let text: Pointer<UInt8> = self[index + 1]
     return Location(
       text.isNull ? "" : thread.string(at: text), from: self[index], follows: follows, in: self)
   }
 
-  /// A descriptor and a path, with flags that may have `AT_SYMLINK_NOFOLLOW`.
+  /// The location that an `…at` call names by a descriptor and a path, with flags that may have `AT_SYMLINK_NOFOLLOW`.
   func pathAt(_ index: Int, flags: Int32) -> Location {
     pathAt(index, follows: flags & AT_SYMLINK_NOFOLLOW == 0)
   }
 
-  /// A path that names a directory entry itself, so that a link at its end is not followed.
+  /// The path in the call's argument at an index, for a call that does not follow a symbolic link at its end.
   func entry(_ index: Int) -> Location { path(index, follows: false) }
 
   func entryAt(_ index: Int) -> Location { pathAt(index, follows: false) }

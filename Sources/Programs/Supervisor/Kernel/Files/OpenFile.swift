@@ -2,30 +2,32 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// An open file description, Linux's `struct file`: what the descriptors from `dup`, `fork` and `exec` share.
+/// An open file description, Linux's `struct file`, which the descriptors from `dup`, `fork` and `exec` share.
 ///
 /// Calls ask the file and never its kind, so every way to read or write reaches every kind. The defaults leave a call
 /// to the real kernel. Offset and status flags stay in the real file. Only the thread of its program touches it.
 protocol OpenFile: AnyObject, Sendable {
-  /// Whether it has state that the real file lacks, and so must travel with a descriptor through a Unix socket.
+  /// Whether the file has simulated state, which must travel with its descriptor when that is passed through a Unix
+  /// socket.
   var hasOwnState: Bool { get }
-  /// Whether it takes `pread` and `pwrite`.
+  /// Whether the file supports `pread` and `pwrite`.
   var isSeekable: Bool { get }
-  /// Whether it takes `send` and `recv`.
+  /// Whether the file supports `send` and `recv`.
   var isSocket: Bool { get }
-  /// What its link in `/proc/PID/fd` reads as; nil if the real link tells.
+  /// The text of the file's link in `/proc/PID/fd`; nil if the real link is right.
   var linkText: String? { get }
 
-  /// Which of some `poll` events it has now; others may come with them.
+  /// Which of the wanted `poll` events the file has now; the result may include others.
   func events(among wanted: Int32) -> Int32
   func read(_ access: FileAccess, in call: CallContext) -> Treatment
   func write(_ access: FileAccess, in call: CallContext) -> Treatment
-  /// Begins `fsync`, or without the inode `fdatasync`.
+  /// Begins `fsync` on the file, or `fdatasync` if `withInode` is false.
   func sync(through number: Int32, withInode: Bool, in call: CallContext) -> Treatment
 
-  /// As the source of a copy: the next bytes, which stay unread; nil if they cannot be had.
+  /// Returns the file's next bytes for `sendfile` or `splice` without consuming them; nil if they cannot be read.
   func peek(at end: CopyEnd, atMost limit: Int, in call: CallContext) -> [UInt8]?
-  /// As the target of a copy: answers with the count of bytes that it takes at once, or fails.
+  /// Writes bytes that `sendfile` or `splice` copies to this file; answers with how many it takes without waiting, or
+  /// fails.
   func take(_ bytes: [UInt8], at end: CopyEnd, in call: CallContext) -> Treatment
 }
 
@@ -49,9 +51,10 @@ extension OpenFile {
   }
 }
 
-/// An open file that exists only in the supervisor; the program holds a real placeholder for it.
+/// An open file that exists only in the supervisor; the program holds a real descriptor, the placeholder, that stands
+/// for it.
 protocol SimulatedFile: OpenFile {
-  /// What `poll` says about it.
+  /// The `poll` events that the file has now.
   var events: Int32 { get }
 }
 
@@ -63,13 +66,13 @@ extension SimulatedFile {
   func write(_ access: FileAccess, in call: CallContext) -> Treatment { .failure(EINVAL) }
 }
 
-/// One read or write, whichever call asks for it.
+/// The arguments of one read or write, whichever system call asks for it.
 struct FileAccess {
   let number: Int32
   let transfer: Transfer
-  /// Nil for the offset of the open file.
+  /// The file offset at which to read or write; nil for the open file's own offset.
   var offset: Int?
-  /// Flags of `open` that hold for this call alone.
+  /// Flags of `open`, such as `O_DSYNC`, that `pwritev2` has asked for in this call alone.
   var flags: Int32 = 0
 }
 #endif

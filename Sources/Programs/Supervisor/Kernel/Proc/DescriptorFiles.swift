@@ -4,7 +4,7 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// The folders `fd` and `fdinfo` of a process.
+/// Generates the folders `/proc/PID/fd` and `/proc/PID/fdinfo` of a process.
 struct DescriptorFiles {
   private let process: TracedProcess
   private let tree: ProcTree
@@ -19,7 +19,7 @@ struct DescriptorFiles {
     return (names ?? []).compactMap { Int32($0) }.sorted()
   }
 
-  /// `FDSize`.
+  /// The size of the process's descriptor table, as `FDSize` in `/proc/PID/status` shows it.
   var tableSize: Int { max(64, 1 << (Int32.bitWidth - (numbers.last ?? 0).leadingZeroBitCount)) }
 
   var links: ProcEntry {
@@ -68,7 +68,7 @@ struct DescriptorFiles {
     return "\(real.prefix { $0 != ":" }):[\(inode(of: number))]"
   }
 
-  /// Only the lines that every kind of file has.
+  /// The text of a descriptor's `fdinfo`, with only the lines that every kind of file has.
   private func describe(_ number: Int32) -> String {
     let real: [[UInt8]] = ProcessFile("fdinfo/\(number)", of: process.identifier).lines
     return real.prefix(2).map { String(decoding: $0, as: UTF8.self) + "\n" }.joined()

@@ -15,7 +15,7 @@ struct DeviceFiles {
     kernel/mm/transparent_hugepage/khugepaged/max_ptes_none 0
     kernel/mm/transparent_hugepage/shmem_enabled always within_size advise [never] deny force
     """
-  /// The last is shared, and has the size that `cpuinfo` gives.
+  /// The processor's caches; the last is shared by all cores, and has the size that `/proc/cpuinfo` gives.
   private static let caches: [(level: Int, type: String, kibibytes: Int)] = [
     (1, "Data", 32), (1, "Instruction", 32), (2, "Unified", 256), (3, "Unified", 16_384),
   ]
@@ -85,7 +85,7 @@ struct DeviceFiles {
     }
   }
 
-  /// Its limits and its usage are those of the whole machine.
+  /// The files of `/sys/fs/cgroup`, whose limits and usage are those of the whole node.
   private var controlGroup: ProcEntry.Listing {
     let table: String = """
       cgroup.controllers cpuset cpu memory pids\ncpu.max \(machine.processors * 100_000) 100000\ncpu.weight 100

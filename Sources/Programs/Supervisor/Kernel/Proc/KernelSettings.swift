@@ -7,6 +7,8 @@ import OrreryTCP
 struct KernelSettings {
   static let release: String = "6.1.0"
 
+  /// The files of `/proc/sys/kernel`, each as its name and its text.
+  ///
   /// `pid_max` lies above the virtual IDs, and so above what Linux allows.
   private static let ofKernel: String = """
     cap_last_cap 40\ncore_pattern core\ncore_uses_pid 0\ndomainname (none)\nmsgmax 8192\nmsgmnb 16384
@@ -51,14 +53,15 @@ struct KernelSettings {
     ]
   }
 
-  /// Each start of a node's program counts as a boot; the ID of its first process is seeded.
+  /// The bytes of `boot_id`, which are new at each start of the node's program since they derive from its seeded
+  /// process ID.
   private var bootBytes: [UInt8] {
     let first: pid_t = tree.kernel.table.processes.first?.virtualIdentifier ?? 0
     let draw: Draw = Randomness(seed: UInt64(first)).draw(.nodeChoice, UInt64(tree.host.nodeIndex))
     return [draw.purpose(1).bits, draw.purpose(2).bits].withUnsafeBytes { Array($0) }
   }
 
-  /// A UUID of version 4.
+  /// Formats 16 random bytes as a UUID of version 4.
   private static func identifier(from random: [UInt8]) -> String {
     var bytes: [UInt8] = random
     (bytes[6], bytes[8]) = (bytes[6] & 0x0f | 0x40, bytes[8] & 0x3f | 0x80)

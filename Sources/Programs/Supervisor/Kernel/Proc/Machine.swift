@@ -1,11 +1,11 @@
 #if os(Linux)
-/// The hardware that a program is told of.
+/// The virtual hardware that a program sees: its number of processors and its memory.
 struct Machine {
   static let pageSize: Int = 4_096
 
-  /// At most 64; threads run one at a time however many there are.
+  /// The number of processors, at most 64; threads run one at a time however many there are.
   let processors: Int
-  /// In bytes; a server is told of no more than it may use.
+  /// The size of the memory in bytes, which for a server is its memory limit.
   let memory: Int
 
   init(of host: Host?) {
@@ -13,7 +13,7 @@ struct Machine {
     memory = host.map { $0.limits.memory << 20 } ?? 8 << 30
   }
 
-  /// A bit for each processor.
+  /// The affinity mask with a bit set for each processor.
   var everyProcessor: UInt64 { .max >> (64 - processors) }
 
   func affinity(of thread: TracedThread?) -> UInt64 {
@@ -26,14 +26,14 @@ struct Machine {
     return allowed[Int(thread.virtualIdentifier) % allowed.count]
   }
 
-  /// Some processors as Linux lists them, such as `0-2,5`.
+  /// Formats a mask of processors as Linux lists them, such as `0-2,5`.
   static func list(_ mask: UInt64) -> String {
     let firsts: [Int] = members(of: mask & ~(mask << 1))
     let lasts: [Int] = members(of: mask & ~(mask >> 1))
     return zip(firsts, lasts).map { $0 == $1 ? "\($0)" : "\($0)-\($1)" }.joined(separator: ",")
   }
 
-  /// The same in hexadecimal, in groups of 32 bits.
+  /// Formats a mask of processors in hexadecimal, in groups of 32 bits, as Linux does.
   func bits(_ mask: UInt64) -> String {
     guard processors > 32 else { return String(hex: mask, width: (processors + 3) / 4) }
     return String(hex: mask >> 32, width: (processors - 29) / 4) + ","

@@ -4,12 +4,12 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// The files of `/proc` that tell of a whole node.
+/// Generates the files of `/proc` that describe a whole node, such as `meminfo` and `cpuinfo`.
 struct MachineFiles {
-  /// The `st_dev` of the two file systems; the machine's files have 1, and those of the node's disk 2.
+  /// The `st_dev` of `/proc` and of `/sys`; the machine's files have 1, and those of the node's disk 2.
   static let devices: (proc: dev_t, sys: dev_t) = (3, 4)
 
-  /// The JVM reads no limits unless all of these are listed.
+  /// The text of `/proc/cgroups`; the JVM reads no limits unless all of these controllers are listed.
   private static let controllers: String =
     "#subsys_name\thierarchy\tnum_cgroups\tenabled"
     + ["cpuset", "cpu", "cpuacct", "blkio", "memory", "pids"].map { "\n\($0)\t0\t1\t1" }.joined()
@@ -82,7 +82,7 @@ struct MachineFiles {
     "0.00 0.00 0.00 \(running)/\(threads.count) \(threads.map(\.virtualIdentifier).max() ?? 1)"
   }
 
-  /// The ticks of one processor; all have done the same share of the work.
+  /// The busy and idle clock ticks of one processor, for `/proc/stat`; all have done the same share of the work.
   private var ticks: (busy: Int, idle: Int) {
     let busy: Int = Int(clock.reading(of: .processor)) / tree.machine.processors
     return (

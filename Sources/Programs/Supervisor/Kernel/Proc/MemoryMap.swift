@@ -4,7 +4,7 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// What `/proc` tells of the memory of a process.
+/// The memory map and memory usage of a process, as the simulated `/proc` reports them.
 ///
 /// Private anonymous memory counts by its touched pages, which the program alone decides. Which pages of files and of
 /// shared memory are mapped depends on the machine's page cache, and those of stacks on its processor, so these count
@@ -14,9 +14,12 @@ struct MemoryMap {
 
   /// The most bytes of a mapped file, or of shared memory, that are reported as resident.
   private static let mostResident: Int = 8 << 20
+  /// The unit in which touched memory is reported.
+  ///
   /// A signal's frame may touch a page more on another processor, so touched memory is rounded up to this.
   private static let grain: Int = 1 << 20
-  /// For how long `stat` repeats its figures while no mapping changes, since servers poll it.
+  /// For how long `/proc/PID/stat` repeats its memory figures while no mapping changes; servers poll it, and measuring
+  /// is slow.
   private static let interval: Nanoseconds = .seconds(1)
   /// The bytes reported as resident for a thread's stack of which little has been touched.
   private static let mostResidentStack: Int = 64 << 10
@@ -25,11 +28,11 @@ struct MemoryMap {
 
   private let tree: ProcTree
   private let program: String?
-  /// Whether it is a fork that has not called exec.
+  /// Whether the process is a fork that has not called exec.
   private let isFork: Bool
   private var parts: [Part] = []
 
-  /// The figures in `stat`, and the real counts of all pages, of code and of data at the time.
+  /// The cached memory figures of `/proc/PID/stat`, with the real page counts and the time at which they were measured.
   struct Totals {
     let counts: [ArraySlice<UInt8>]
     let size: Int
@@ -51,7 +54,7 @@ struct MemoryMap {
     return totals
   }
 
-  /// The anonymous memory of all processes, as of at most 100 ms ago.
+  /// The bytes of anonymous memory of all the node's processes, measured at most 100 ms of virtual time ago.
   static func usage(in tree: ProcTree) -> Int {
     let now: ProgramInstant = tree.kernel.clock.now
     if let last = tree.kernel.memory.shownUsage, now - last.time < interval / 10 {
@@ -66,7 +69,9 @@ struct MemoryMap {
     return bytes
   }
 
-  /// Unless it `measures`, which walks the page tables, only its mappings and their sizes are right.
+  /// Reads the mappings of a process.
+  ///
+  /// Resident sizes are right only with `measures`, which makes the kernel walk the page tables.
   init(of process: TracedProcess, in tree: ProcTree, measures: Bool = true) {
     (self.tree, program) = (tree, FileTree.link(at: "/proc/\(process.identifier)/exe"))
     isFork = process.parent != nil && !process.hasExecuted
@@ -91,7 +96,9 @@ struct MemoryMap {
     }
   }
 
-  /// Like neighbours are joined: whether the real kernel does that depends on its version, and on earlier forks.
+  /// Reads a process's mappings and merges adjacent anonymous ones that are alike.
+  ///
+  /// Whether the real kernel merges them depends on its version, and on earlier forks.
   private static func mappings(of process: TracedProcess, measures: Bool) -> [Mapping] {
     ProcessFile(measures ? "smaps" : "maps", of: process.identifier).mappings(onlyShared: false)
       .reduce(into: []) {
@@ -125,20 +132,20 @@ struct MemoryMap {
       ? part.resident : 0
   }
 
-  /// What a fork has from its parent; on arm64, Redis exits unless that is some.
+  /// The bytes of a mapping that are reported as shared with the parent; on arm64, Redis exits if a fork has none.
   ///
   /// The real count would differ after a snapshot, which shares all pages.
   private func inherited(in part: Part) -> Int {
     isFork ? min(Self.anonymous(in: part), Self.grain) : 0
   }
 
-  /// `statm`.
+  /// The text of `/proc/PID/statm`.
   var pages: String {
     [size, resident, resident - anonymous, code, 0, data, 0].map { String($0 / Machine.pageSize) }
       .joined(separator: " ")
   }
 
-  /// Its lines of `status`.
+  /// The lines about memory in `/proc/PID/status`.
   var status: String {
     let amounts: KeyValuePairs<String, Int> = [
       "VmPeak": size, "VmSize": size, "VmLck": 0, "VmPin": 0, "VmHWM": resident, "VmRSS": resident,
@@ -150,7 +157,7 @@ struct MemoryMap {
     return amounts.map { "\($0):\t" + "\($1 >> 10) kB\n".padded(to: 12) }.joined()
   }
 
-  /// `maps`, or `smaps`.
+  /// The text of `/proc/PID/maps`, or with amounts that of `smaps`.
   func text(withAmounts: Bool) -> String {
     var (text, file): (String, (path: String, identity: String)) = ("", ("", "00:00 0"))
     for part in parts {
@@ -172,14 +179,14 @@ struct MemoryMap {
     return text
   }
 
-  /// `smaps_rollup`.
+  /// The text of `/proc/PID/smaps_rollup`.
   var sums: String {
     guard let first = parts.first?.mapping, let last = parts.last?.mapping else { return "" }
     let all: Range<Int> = first.addresses.lowerBound..<last.addresses.upperBound
     return Self.heading(all, facts: "---p 00000000 00:00 0", name: "[rollup]") + amounts(of: parts)
   }
 
-  /// The device and the inode, as `stat` shows them; a file without a name is numbered by its last one.
+  /// The device and inode of a mapped file as `stat` shows them; a deleted file's inode is a hash of its last path.
   private func identity(of mapping: Mapping) -> String {
     guard mapping.path.hasPrefix("/") else { return "00:00 0" }
     guard let status = tree.kernel.view.open(mapping.path)?.status else {

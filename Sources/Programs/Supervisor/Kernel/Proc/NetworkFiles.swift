@@ -3,7 +3,7 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// The folder `net` of a process.
+/// Generates the folder `/proc/PID/net`, with the tables of the node's sockets.
 struct NetworkFiles {
   let tree: ProcTree
 
@@ -14,7 +14,8 @@ struct NetworkFiles {
     return simulated + [("unix", .text(unixSockets))]
   }
 
-  /// Unix sockets are real, and listed in the order of the processes and descriptors that hold them.
+  /// The text of `/proc/net/unix`, which lists the real Unix sockets in the order of the processes and descriptors that
+  /// hold them.
   private var unixSockets: String {
     var rows: [ino_t: [Substring]] = [:]
     for line in ProcessFile("net/unix", of: tree.reader.identifier).lines {

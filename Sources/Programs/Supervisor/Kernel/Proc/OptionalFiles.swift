@@ -1,7 +1,8 @@
 #if os(Linux)
-/// The files of `/proc` and `/sys` that an ordinary virtual machine lacks too, so that missing one is no refusal.
+/// The files of `/proc` and `/sys` that an ordinary virtual machine lacks too, so that a look for one is not reported
+/// as unsimulated.
 enum OptionalFiles {
-  /// The names in each folder, with `N` for a number.
+  /// The optional names in each folder, separated by spaces, with `N` for any number.
   private static let names: [String: String] = [
     "/proc": "bc config.gz device-tree efi iSeries pressure sysinfo version_signature vz xen",
     "/proc/N": "attr ctty",
@@ -30,7 +31,7 @@ enum OptionalFiles {
     "/sys/kernel/mm/transparent_hugepage": "hugepages-NkB",
   ]
 
-  /// The path ends with its first part that is missing.
+  /// Whether a missing path is one of the optional files; the path must end with its first missing component.
   static func contains(_ path: String) -> Bool {
     let pattern: String = path.reduce(into: "") { text, letter in
       if !letter.isNumber { text.append(letter) } else if text.last != "N" { text.append("N") }

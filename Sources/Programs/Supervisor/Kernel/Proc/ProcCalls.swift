@@ -2,11 +2,11 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// What calls do at a `Location` below a server's `/proc` or `/sys`; most are answered without a real file.
+/// Handles a server's system calls on paths below `/proc` or `/sys`; most are answered without a real file.
 struct ProcCalls: ServerCallHandler {
-  /// What a path that can lead into the tree begins with, after any dots and slashes.
+  /// The prefixes, after any dots and slashes, of the paths that can lead into `/proc` or `/sys`.
   private static let entrances: [String] = ["proc", "sys", "dev/fd", "etc/mtab"]
-  /// `PROC_SUPER_MAGIC` and `SYSFS_MAGIC`.
+  /// The file system types that `statfs` reports: `PROC_SUPER_MAGIC` and `SYSFS_MAGIC`.
   private static let magic: (proc: Int, sys: Int) = (0x9fa0, 0x6265_6572)
 
   let call: CallContext
@@ -14,7 +14,7 @@ struct ProcCalls: ServerCallHandler {
   private var mount: ProcMount { kernel.procMount }
   private var tree: ProcTree { ProcTree(kernel: kernel, host: host, reader: thread) }
 
-  /// Nil if the path cannot enter the tree.
+  /// Resolves a path through the simulated `/proc` and `/sys`; nil if it cannot lead there.
   func walk(_ path: Location) -> ProcWalk? {
     guard let text = path.text?.utf8 else { return nil }
     guard !text.isEmpty else {
@@ -43,7 +43,7 @@ struct ProcCalls: ServerCallHandler {
     return ProcWalk(whole, from: tree.root, follows: path.follows)
   }
 
-  /// The entry at a path without links.
+  /// The entry of `/proc` or `/sys` at a path without symbolic links; nil if there is none.
   func entry(at path: String) -> ProcEntry? {
     if case .found(let resolved) = ProcWalk(path, from: tree.root, follows: false).end {
       resolved.entry
@@ -52,13 +52,15 @@ struct ProcCalls: ServerCallHandler {
     }
   }
 
-  /// Lets the real call follow a walk that leaves the tree again.
+  /// Creates the real entries that the kernel needs to follow a path which enters `/proc` and leaves it again.
   func prepare(toPass walk: ProcWalk) {
     mount.sweep { entry(at: $0) != nil }
     mount.prepare(toPass: walk)
   }
 
-  /// A missing file that every Linux has is a refusal; a process, thread or descriptor that is gone is none.
+  /// Fails a call on a missing path of `/proc` or `/sys`, and reports it as unsimulated if every Linux has that file.
+  ///
+  /// A process, thread or descriptor that is gone is not reported.
   func miss(_ path: String) -> Treatment {
     guard !OptionalFiles.contains(path) else { return .failure(ENOENT) }
     let parts: [Substring] = path.split(separator: "/")
@@ -72,7 +74,7 @@ struct ProcCalls: ServerCallHandler {
     return kernel.refuse("/" + name.prefix(100), with: ENOENT)
   }
 
-  /// `open`, and with `O_DIRECTORY` `chdir`.
+  /// Handles `open` of an entry of `/proc` or `/sys`, and with `O_DIRECTORY` also `chdir` to it.
   func open(_ resolved: ProcWalk.ResolvedEntry, at path: Location, flags: Int32) -> Treatment {
     guard let walk = path.walk else { preconditionFailure("a walk has found the entry") }
     if flags & (O_CREAT | O_EXCL) == O_CREAT | O_EXCL { return .failure(EEXIST) }
@@ -111,7 +113,7 @@ struct ProcCalls: ServerCallHandler {
     return status
   }
 
-  /// For a simulated socket behind a magic link; lsof finds it in the tables of `net` by this number.
+  /// The `stat` of a simulated socket behind a link in `/proc/PID/fd`; lsof looks its inode up in `/proc/net`.
   func status(ofSocket inode: Int) -> stat {
     var status: stat = Self.status(inode: inode, mode: S_IFSOCK | 0o777)
     status.st_dev = 1
@@ -135,7 +137,7 @@ struct ProcCalls: ServerCallHandler {
       freeBlocks: 0, availableBlocks: 0, files: 0, freeFiles: 0, fragmentSize: Machine.pageSize)
   }
 
-  /// `access` and its kin, which are native elsewhere.
+  /// Handles `access` and its variants, which the real kernel executes outside `/proc` and `/sys`.
   func check(_ path: Location, for wanted: Int32) -> Treatment {
     if wanted & ~R_OK == 0, call.host.trust?.substitute(for: path) != nil { return .answer(0) }
     return path.decide { resolved in
@@ -144,7 +146,7 @@ struct ProcCalls: ServerCallHandler {
     }
   }
 
-  /// `readlink`, which is native elsewhere.
+  /// Handles `readlink`, which the real kernel executes outside `/proc` and `/sys`.
   func readLink(_ path: Location, into buffer: Pointer<UInt8>, room: Int32) -> Treatment {
     guard room > 0 else { return .execute }
     return path.decide { resolved in
@@ -159,7 +161,7 @@ struct ProcCalls: ServerCallHandler {
     }
   }
 
-  /// `chdir`, which is native elsewhere.
+  /// Handles `chdir`, which the real kernel executes outside `/proc` and `/sys`.
   func enter(_ path: Location) -> Treatment {
     path.decide { open($0, at: path, flags: O_DIRECTORY) }
   }

@@ -1,15 +1,15 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// What a name below a node's `/proc` or `/sys` stands for; contents are computed only when a call asks.
+/// A folder, file or link in a node's simulated `/proc` or `/sys`; its contents are computed only when a call asks.
 enum ProcEntry {
   typealias Listing = [(name: String, entry: ProcEntry)]
 
-  /// `find` spares the listing where that is long, and knows the names that are not listed.
+  /// A folder, whose optional `find` looks one name up without the whole listing and also knows unlisted names.
   case folder(list: () -> Listing, find: ((String) -> ProcEntry?)?)
-  /// `write` returns an errno, or zero.
+  /// A file, whose `write` returns an errno or zero, and is nil if the file is read-only.
   case file(read: () -> [UInt8], write: (([UInt8]) -> Int32)?)
-  /// A relative link within the tree.
+  /// A relative symbolic link that stays within `/proc` or `/sys`.
   case link(String)
   /// A link that reads as `text`, and leads wherever the one at `real` in the machine's `/proc` does.
   case magicLink(real: String, text: () -> String, socket: Int?)
@@ -26,12 +26,12 @@ enum ProcEntry {
     .text(text() + "\n")
   }
 
-  /// The entries of a folder, from lines that each have a path, a space, and the one line of that file.
+  /// Parses a table of one-line files into a folder's entries; each row has a path, a space, and the file's text.
   static func tree(_ table: String) -> Listing {
     tree(of: table.utf8.split(separator: 10).map(Array.init))
   }
 
-  /// The rows of one folder follow each other.
+  /// Builds a folder's entries from rows of a path and a text; the rows of one subfolder must be adjacent.
   private static func tree(of rows: [[UInt8]]) -> Listing {
     let (slash, space): (UInt8, UInt8) = (UInt8(ascii: "/"), UInt8(ascii: " "))
     var (found, rest): (Listing, ArraySlice<[UInt8]>) = ([], rows[...])
@@ -71,12 +71,12 @@ extension String {
     self = String(number, radix: 16).padded(to: width, with: "0")
   }
 
-  /// The same text at the right of a column.
+  /// This text, padded on the left to a width.
   func padded(to width: Int, with filler: Character = " ") -> String {
     String(repeating: filler, count: Swift.max(0, width - utf8.count)) + self
   }
 
-  /// A line of `meminfo` or `smaps`.
+  /// Formats a line of `meminfo` or `smaps`: a name, and an amount in kB.
   init(amount name: String, bytes: Int) {
     self = name + ":" + " \(bytes >> 10) kB\n".padded(to: 27 - name.utf8.count)
   }

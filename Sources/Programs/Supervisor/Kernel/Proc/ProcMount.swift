@@ -2,15 +2,15 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The two temporary file systems that a server has at `/proc` and `/sys`.
+/// Manages the two tmpfs mounts that stand at a server's `/proc` and `/sys`, and hold real copies of simulated entries.
 ///
-/// Most calls are answered without them. An entry is made there just before a call that needs a real file:
-/// `open`, `chdir`, or one that follows a magic link. Between such calls `self` and `thread-self` lead to
-/// folders with only the magic links, which are right for every process and so serve untrapped calls too.
+/// Most calls are answered without them. An entry is made there just before a call that needs a real file: `open`,
+/// `chdir`, or one that follows a magic link. Between such calls `self` and `thread-self` lead to folders with only the
+/// magic links, which are right for every process and so serve untrapped calls too.
 final class ProcMount {
-  /// Where a node has the machine's `/proc`.
+  /// The path at which a node has the machine's real `/proc` mounted.
   static let real: String = "/orrery/proc"
-  /// The links of `/dev`.
+  /// The symbolic links in a node's `/dev`, with their targets.
   static let deviceLinks: [(path: String, target: String)] = [
     ("dev/fd", "/proc/self/fd"), ("dev/stdin", "/proc/self/fd/0"),
     ("dev/stdout", "/proc/self/fd/1"),
@@ -20,7 +20,7 @@ final class ProcMount {
   /// Stale entries are removed once this many new ones have been made; each sweep looks at all of them.
   private static let mostEntries: Int = 2_000
 
-  /// Whether the program may have one of the entries open, and whether a folder.
+  /// Whether the program has ever opened an entry of `/proc` or `/sys`, and whether it has opened a folder there.
   private(set) var hasOpened: (entry: Bool, folder: Bool) = (false, false)
   /// When the program made its first call, by the monotonic clock.
   let start: RawInstant
@@ -28,10 +28,10 @@ final class ProcMount {
   private let root: Descriptor?
   private let prefix: String
   private var made: [String] = []
-  /// Those of `ownLinks` that lead to the folder of one process at the moment.
+  /// Which of `self` and `thread-self` point to the folder of one particular process at the moment.
   private var turnedLinks: [String] = ProcMount.ownLinks
   private var limit: Int = ProcMount.mostEntries
-  /// How much of the program's processor time its threads have been charged with.
+  /// How much of the program's processor time has been attributed to its threads so far.
   private var charged: RawDuration = 0
 
   init(in view: FileView, at start: RawInstant) {
@@ -47,7 +47,8 @@ final class ProcMount {
     restoreOwnLinks()
   }
 
-  /// The entry that an open file stands for, given the text of its real link; nil for any other file.
+  /// The path in `/proc` or `/sys` of an open file, given the text of its real descriptor's link; nil for any other
+  /// file.
   func path(behind link: @autoclosure () -> String?) -> String? {
     guard hasOpened.entry, let path = link(), ["/proc", "/sys"].contains(where: path.isPath) else {
       return nil
@@ -63,7 +64,7 @@ final class ProcMount {
     charged = total
   }
 
-  /// Makes the entries of a walk for a call that opens the last; `restoreOwnLinks` must follow that call.
+  /// Creates the real entries along a path for a call that opens the last; `restoreOwnLinks` must follow that call.
   func prepare(toOpen walk: ProcWalk) {
     for step in walk.steps { make(step) }
     for name in Self.ownLinks where walk.steps.contains(where: { $0.path == "/proc/\(name)" }) {
@@ -73,7 +74,7 @@ final class ProcMount {
     if case .found(let step) = walk.end, step.entry.isFolder { hasOpened.folder = true }
   }
 
-  /// Makes the entries of a walk that leaves the tree again, for any call.
+  /// Creates the real entries along a path that enters `/proc` and leaves it again, so that the kernel can follow it.
   func prepare(toPass walk: ProcWalk) {
     for step in walk.steps {
       guard Self.ownLinks.contains(where: { step.path == "/proc/\($0)" }) else {
@@ -102,6 +103,8 @@ final class ProcMount {
     (made, limit) = (kept.reversed(), Self.mostEntries + 2 * kept.count)
   }
 
+  /// Whether the folder of a path can be reached without a symbolic link.
+  ///
   /// A link that the program has put there would lead us to the machine's own files.
   private func isInside(_ path: String) -> Bool { !view.passesLink(FileTree.folder(of: path)) }
 
@@ -121,7 +124,7 @@ final class ProcMount {
     if isNew { made.append(step.path) }
   }
 
-  /// Returns whether the name is new.
+  /// Creates or replaces a symbolic link in the mount, and returns whether its name is new.
   @discardableResult
   private func link(_ path: String, to target: String) -> Bool {
     guard isInside(path) else { return false }

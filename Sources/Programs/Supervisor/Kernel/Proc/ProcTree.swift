@@ -22,7 +22,7 @@ struct ProcTree {
     }
   }
 
-  /// The processes that live, and those that a living parent has yet to reap.
+  /// The processes that `/proc` lists: those that live, and the zombies that a living parent has yet to reap.
   var processes: [TracedProcess] { kernel.table.processes.filter(kernel.table.exists) }
 
   /// The real, effective, saved and file system IDs of a process, and its supplementary groups.
@@ -38,7 +38,7 @@ struct ProcTree {
     fixedEntries + processes.map { ("\($0.virtualIdentifier)", folder(of: $0, thread: nil)) }
   }
 
-  /// As on Linux, a thread has a folder here that is not listed.
+  /// Looks up a name directly below `/proc`; as on Linux, a thread has a folder there that is not listed.
   private func find(_ name: String) -> ProcEntry? {
     guard let number = pid_t(name), String(number) == name else {
       return fixedEntries.first { $0.name == name }?.entry

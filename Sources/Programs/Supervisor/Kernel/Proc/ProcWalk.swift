@@ -5,18 +5,18 @@ import OrreryPlatform
 
 /// The resolution of an absolute path that may lead through a node's `/proc` or `/sys`.
 struct ProcWalk {
-  /// An entry, and its path without links.
+  /// An entry of `/proc` or `/sys`, with its path after links are resolved.
   struct ResolvedEntry {
     let path: String
     let entry: ProcEntry
 
-    /// It depends on nothing but the path.
+    /// The entry's inode number, which is a hash of its path.
     var inode: Int { 1 << 40 | Int(Digest(of: Array(path.utf8)).value >> 24) }
     var isOfProc: Bool { path.utf8.starts(with: "/proc".utf8) }
-    /// The process or thread that it tells of.
+    /// The ID of the process or thread that the entry describes; nil for an entry about the whole node.
     var subject: pid_t? { path.split(separator: "/").dropFirst().first.flatMap { pid_t($0) } }
 
-    /// What a listing of it has; nil unless it is a folder.
+    /// The entries that a listing of this folder returns; nil unless it is a folder.
     var entries: [DirectoryFile.Entry]? {
       guard case .folder(let list, _) = entry else { return nil }
       let parent: String = "/" + FileTree.folder(of: path).dropFirst()
@@ -29,17 +29,19 @@ struct ProcWalk {
 
   enum End {
     case found(ResolvedEntry)
-    /// At a real file; the number is that of a simulated socket behind a magic link.
+    /// The path leads out to a real file; `socket` is the inode of a simulated socket if it ends at the link of one.
     case outside(socket: Int?)
     case missing(path: String)
     case belowFile
   }
 
-  /// The entries that it has passed, in order.
+  /// The entries of `/proc` and `/sys` that the resolution has passed, in order.
   private(set) var steps: [ResolvedEntry] = []
   private(set) var end: End = .outside(socket: nil)
 
-  /// `root` has only `proc` and `sys`; a link at the end is followed if `follows` is set or a slash comes after it.
+  /// Resolves an absolute path from a root that has only `proc` and `sys`.
+  ///
+  /// A link at the end is followed if `follows` is set or a slash comes after it.
   init(_ path: String, from root: ProcEntry, follows: Bool) {
     end = walk(path, from: root, follows: follows)
   }

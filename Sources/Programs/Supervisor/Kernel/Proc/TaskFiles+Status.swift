@@ -2,11 +2,11 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The files `stat` and `status`.
+/// Generates the files `/proc/PID/stat` and `/proc/PID/status`.
 extension TaskFiles {
-  /// The fields of `stat`, counted from 1 as in proc(5), that the program has decided.
+  /// The fields of `/proc/PID/stat` that are copied from the real file, counted from 1 as in proc(5).
   ///
-  /// They are the addresses of its parts, its signal sets, its policy and its exit code.
+  /// The program alone decides them: the addresses of its parts, its signal sets, its policy and its exit code.
   private static let passedFields: [ClosedRange<Int>] = [
     25...28, 31...34, 38...38, 40...41, 45...52,
   ]
@@ -44,7 +44,9 @@ extension TaskFiles {
       + Array(") \(fields[3...].joined(separator: " "))\n".utf8)
   }
 
-  /// Its lines of signal sets; whether glibc's own two signals are ignored depends on what started Orrery.
+  /// The lines of `/proc/PID/status` with signal sets.
+  ///
+  /// The two signals of glibc never show as ignored, since that depends on what started Orrery.
   private func signals(in file: ProcessFile) -> String {
     zip(Self.signalSets, file.signalSets(Self.signalSets)).map { name, set in
       "\(name):\t\(String(hex: name == "SigIgn" ? set & ~0x1_8000_0000 : set, width: 16))\n"

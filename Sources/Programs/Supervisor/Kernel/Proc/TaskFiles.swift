@@ -2,7 +2,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The folder of a process in `/proc`, or that of one of its threads.
+/// Generates the folder of a process in `/proc`, or that of one of its threads.
 struct TaskFiles {
   private static let namespaces: [String] = [
     "cgroup", "ipc", "mnt", "net", "pid", "time", "user", "uts",
@@ -10,12 +10,12 @@ struct TaskFiles {
   private static let counters: [String] = [
     "rchar", "wchar", "syscr", "syscw", "read_bytes", "write_bytes", "cancelled_write_bytes",
   ]
-  /// That of a process outside any user namespace.
+  /// The text of `uid_map` and `gid_map` for a process outside any user namespace.
   private static let identityMap: String = "         0          0 4294967295"
 
   let tree: ProcTree
   let process: TracedProcess
-  /// The thread that it tells of, which for a process is the first; nil for a zombie.
+  /// The thread that the folder describes, which for a process is its first; nil for a zombie.
   let thread: TracedThread?
   let isOfProcess: Bool
 
@@ -93,7 +93,7 @@ struct TaskFiles {
     }
   }
 
-  /// All of them count as those of the first thread.
+  /// The text of the file `children`, in which all children of a process count as those of its first thread.
   private var children: String {
     guard identifier == process.virtualIdentifier else { return "" }
     return tree.processes.filter { $0.parent === process }.map { "\($0.virtualIdentifier) " }
@@ -108,14 +108,15 @@ struct TaskFiles {
     }
   }
 
-  /// Only a thread of the same process may name a thread.
+  /// Handles a write to `comm`, which renames the thread, and returns an errno or zero; only its own process may do
+  /// that.
   private func rename(to bytes: [UInt8]) -> Int32 {
     guard let thread, tree.reader.process === process else { return EINVAL }
     thread.traits.name = (Array(bytes.prefix(15).prefix { $0 != 0 }), thread.realName)
     return 0
   }
 
-  /// A login through PAM sets it; only root may change it again.
+  /// The file `loginuid`, which a login through PAM sets, and only root may change again.
   private var loginUser: ProcEntry {
     .file(
       read: { Array("\(process.traits.loginUser)".utf8) },
@@ -132,7 +133,7 @@ struct TaskFiles {
       })
   }
 
-  /// They are kept and inherited, and have no effect.
+  /// The files for the OOM score and the core dump filter, whose values are kept and inherited but have no effect.
   private var settings: ProcEntry.Listing {
     let word = { (bytes: [UInt8]) in String(decoding: bytes.filter { $0 > 32 }, as: UTF8.self) }
     let adjustment: ProcEntry = .file(

@@ -12,7 +12,7 @@ struct TerminalSettings: BitwiseCopyable {
     3, 28, 127, 21, 4, 0, 1, 0, 17, 19, 26, 0, 18, 15, 23, 22, 0, 0, 0,
   ]
 
-  /// A special character such as `VINTR`; zero switches one off.
+  /// The special character at an index such as `VINTR`; zero means that it is disabled.
   subscript(index: Int32) -> UInt8 { characters[Int(index)] }
 
   func has(_ flags: Int32) -> Bool { local & flags == flags }
@@ -20,7 +20,7 @@ struct TerminalSettings: BitwiseCopyable {
 
 /// What Linux does between the two ends of a terminal: line editing, echo, signal keys and line ends.
 struct LineDiscipline {
-  /// What each direction holds before a writer has to wait.
+  /// How many bytes each direction of a terminal buffers before a writer has to wait.
   static let capacity: Int = 16_384
   private static let longestLine: Int = 4_095
   private static let (newline, carriageReturn, space): (UInt8, UInt8, UInt8) = (10, 13, 32)
@@ -32,11 +32,11 @@ struct LineDiscipline {
       (lines, unfinished) = settings.has(ICANON) && !all.isEmpty ? ([all], []) : ([], all)
     }
   }
-  /// What the master has yet to read.
+  /// The bytes that the terminal's master has yet to read.
   var output: [UInt8] = []
-  /// The signals of keys, which have yet to be sent.
+  /// The signals that keys such as Ctrl-C have raised, and that have yet to be sent.
   var signals: [Int32] = []
-  /// The finished lines; an empty one is an end of file.
+  /// The finished lines of input that the slave has yet to read; an empty one is an end of file.
   private var lines: [[UInt8]] = []
   /// The line that is being edited, or without `ICANON` all input.
   private var unfinished: [UInt8] = []
@@ -55,7 +55,7 @@ struct LineDiscipline {
     return unfinished.count >= (settings[VTIME] == 0 ? max(1, Int(settings[VMIN])) : 1)
   }
 
-  /// Takes input for the slave, with `ICANON` of one line.
+  /// Removes and returns up to `count` bytes of input for the slave; with `ICANON`, at most one line.
   mutating func takeInput(atMost count: Int) -> [UInt8] {
     guard settings.has(ICANON) else {
       defer { unfinished = Array(unfinished.dropFirst(count)) }
@@ -69,14 +69,14 @@ struct LineDiscipline {
 
   mutating func discardInput() { (lines, unfinished) = ([], []) }
 
-  /// Takes a byte that the slave writes, or an echo.
+  /// Adds a byte that the slave writes, or an echo, to the master's output, translating line ends.
   mutating func show(_ byte: UInt8) {
     let flags: Int32 = settings.output & OPOST != 0 ? settings.output : 0
     if byte == Self.newline, flags & ONLCR != 0 { output.append(Self.carriageReturn) }
     output.append(byte == Self.carriageReturn && flags & OCRNL != 0 ? Self.newline : byte)
   }
 
-  /// Takes a byte that the master writes.
+  /// Processes a byte that the master writes as if it was typed: as a signal key, an editing key or input.
   mutating func type(_ given: UInt8) {
     var byte: UInt8 = settings.input & ISTRIP != 0 ? given & 0x7f : given
     guard !isNextLiteral else {
@@ -123,7 +123,9 @@ struct LineDiscipline {
     unfinished = []
   }
 
-  /// With some flags the erased characters vanish from the screen; without them the key is echoed.
+  /// Erases the last characters of the line being edited.
+  ///
+  /// If `flags` are set they vanish from the screen; otherwise the key is echoed.
   private mutating func erase(_ count: Int, by key: UInt8, if flags: Int32) {
     guard count > 0 else { return }
     let columns: Int = unfinished.suffix(count).reduce(0) { $0 + echoed($1).count }

@@ -6,19 +6,19 @@ import OrreryPlatform
 ///
 /// It is simulated whole: a real one hands bytes over in a kernel worker, at a time that we do not control.
 final class Terminal {
-  /// An open file of one end; the terminal must not keep it open.
+  /// A weak reference to an open master or slave of the terminal, which the terminal must not keep open.
   struct End {
     weak var file: TerminalFile?
   }
 
-  /// The name of its slave below `/dev/pts`.
+  /// The terminal's number, which is the name of its slave below `/dev/pts`.
   let number: Int
   let owner: uid_t
   var line: LineDiscipline = LineDiscipline()
-  /// `winsize`.
+  /// The window size, as the 8 bytes of a `winsize`.
   var size: UInt64 = 0
   var isLocked: Bool = true
-  /// The session that it controls, and the process group in the foreground.
+  /// The session whose controlling terminal this is, and the process group in the foreground.
   var control: (session: Int, group: Int)?
   private var ends: [End] = []
   private var hasHadSlave: Bool = false
@@ -38,7 +38,9 @@ final class Terminal {
     return file
   }
 
-  /// Makes the placeholders agree with the files, for epoll; new bytes are a new edge.
+  /// Makes the real eventfds that stand for the terminal's ends readable exactly if those are, for epoll.
+  ///
+  /// New bytes count as a new edge.
   func refresh(hasNewBytes: Bool = false) {
     for file in files {
       let isReadable: Bool = file.events & (POLLIN | POLLHUP) != 0
@@ -69,10 +71,10 @@ final class TerminalFile: SimulatedFile, @unchecked Sendable {
     return (isReadable ? PollEvents.readable : 0) | (room > 0 ? PollEvents.writable : 0) | hangUp
   }
 
-  /// How many bytes can be written to it.
+  /// How many bytes can be written to this end of the terminal without waiting.
   var room: Int { isMaster ? terminal.line.inputRoom : terminal.line.outputRoom }
 
-  /// `ttyname` reads it.
+  /// The path that the file's link in `/proc/PID/fd` shows, which `ttyname` reads.
   var linkText: String? { isMaster ? "/dev/ptmx" : TerminalCalls.path(of: terminal) }
 
   func read(_ access: FileAccess, in call: CallContext) -> Treatment {

@@ -2,7 +2,8 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// What nodes see as `SearchPath.ownFolder`; a process makes it once, for all its runs.
+/// The folder that nodes see as `/orrery/bin`, with an entry for each program that the user's `PATH` finds outside the
+/// standard folders.
 ///
 /// An entry is a link, unless its program finds its files by the path that it was started with, as shell scripts and
 /// the Python of a virtual environment do. For those it is a script that starts the program by its real path.
@@ -12,9 +13,9 @@ final class ProgramFolder: @unchecked Sendable {
   }
 
   let path: String
-  /// The folders to which its entries lead.
+  /// The real folders that hold the programs to which the entries lead.
   private(set) var sources: Set<String> = []
-  /// The entries of `/tmp` into which links lead on from there.
+  /// The entries of `/tmp` into which those programs lead if they are symbolic links themselves.
   private(set) var temporaryEntries: Set<String> = []
   private let directories: WorkingDirectories
 
@@ -41,10 +42,11 @@ final class ProgramFolder: @unchecked Sendable {
     }
   }
 
-  /// The script for a name with some paths; nil if a link will do.
+  /// The shell script that starts a program by its real path, given all its paths on `PATH`; nil if a symbolic link
+  /// will do.
   ///
-  /// A version manager's shim takes its own folder off `PATH` and looks the name up again, which leads back here.
-  /// So a process that has been through one script gets the next program of that name.
+  /// A version manager's shim takes its own folder off `PATH` and looks the name up again, which leads back here. So a
+  /// process that has been through one script gets the next program of that name.
   private static func starter(named name: String, for paths: [String]) -> String? {
     guard MachinePath.isProgram(paths[0]) else { return nil }
     let scripts: [String] = Array(paths.prefix(while: isShellScript))

@@ -14,12 +14,13 @@ enum SearchPath {
 
   private static let resolvedStandard: [String?] = standardFolders.map(resolved)
 
-  /// One name for a standard folder, such as `/usr/bin` for `/bin` where that is a link; any other as it is.
+  /// The canonical name of a standard folder, such as `/usr/bin` for `/bin` where that is a link; any other folder is
+  /// unchanged.
   static func spelling(ofFolder folder: String) -> String {
     resolved(folder).flatMap(resolvedStandard.firstIndex).map { standardFolders[$0] } ?? folder
   }
 
-  /// The path of a program with its folder spelled that way.
+  /// The path of a program, with a standard folder in it replaced by that folder's canonical name.
   static func spelling(ofProgram path: String) -> String {
     path.lastIndex(of: "/").map { spelling(ofFolder: String(path[..<$0])) + path[$0...] } ?? path
   }

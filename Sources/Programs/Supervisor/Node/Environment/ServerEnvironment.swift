@@ -3,7 +3,7 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// What reaches a real server of its user's environment, and how capsules and results record that.
+/// Decides which of the user's environment variables a real server inherits, and how capsules and results record them.
 package enum ServerEnvironment {
   /// Where a node sees `~/.local`, under one name whatever the user's home is.
   static let packagesPath: String = "/orrery/local"
@@ -21,7 +21,7 @@ package enum ServerEnvironment {
       && !Launch.defaults.contains($0)
   }
 
-  /// The variables whose values are written down: they hold paths or settings, and never a secret.
+  /// The variables whose values may be recorded in clear: they hold paths or settings, and never a secret.
   private static let harmless: [String] = [
     "PATH", "LD_LIBRARY_PATH", "CLASSPATH", "VIRTUAL_ENV", "CONDA_PREFIX", "JAVA_HOME", "GEM_HOME",
     "GEM_PATH", "NODE_PATH", "NODE_ENV", "PERL5LIB", "PYENV_ROOT", "PYENV_VERSION", "PYTHONPATH",
@@ -29,7 +29,7 @@ package enum ServerEnvironment {
     "GOMEMLIMIT", "GOTRACEBACK", "RUST_BACKTRACE", "RUST_LOG", "LANG", "TZ",
   ]
 
-  /// What differs from one shell to the next, or describes something that a node has of its own.
+  /// The variables that differ from one shell to the next, or describe something that a node has of its own.
   private static let local: [String] = [
     "_", "PWD", "OLDPWD", "SHLVL", "USER", "LOGNAME", "TMPDIR", "TMP", "TEMP", "XDG_RUNTIME_DIR",
     "SSLKEYLOGFILE",
@@ -40,7 +40,8 @@ package enum ServerEnvironment {
     !local.contains($0) && !$0.hasPrefix("ORRERY_") && !$0.hasPrefix("ANTITHESIS_")
   }.sorted()
 
-  /// The variables that a program inherits: those with some names, or for nil those of the runtimes.
+  /// The user's variables that a program inherits: the named ones, or if `names` is nil those that configure language
+  /// runtimes.
   package static func inherited(named names: [String]?) -> [String] {
     let base: String = "PYTHONUSERBASE"
     let own: [String] =
@@ -51,12 +52,12 @@ package enum ServerEnvironment {
     return addsPackages ? own + ["\(base)=\(packagesPath)"] : own
   }
 
-  /// The same after `PATH`, which has one text everywhere unless it is among the names.
+  /// The inherited variables, preceded by a `PATH` that is the same on every machine unless `PATH` is inherited too.
   package static func variables(inheriting names: [String]?) -> [String] {
     ["PATH=\(SearchPath.text)"] + inherited(named: names)
   }
 
-  /// What may be shared of the variables that a program inherits.
+  /// The inherited variables in a form that can be shared in a capsule, without revealing secrets.
   ///
   /// Any value but a harmless one may be a secret: it gets 16 bits of a checksum, and a likely secret none.
   package static func record(inheriting names: [String]?) -> [(name: String, text: String)] {
@@ -72,7 +73,8 @@ package enum ServerEnvironment {
     }
   }
 
-  /// The limits that this process cannot raise to a node's usual ones.
+  /// The resource limits that this process cannot raise to a node's usual ones, each with the value that nodes get
+  /// instead.
   package static var limits: [(name: String, text: String)] {
     var (found, index): ([(name: String, text: String)], Int32) = ([], 0)
     var (usual, granted): (UInt, UInt) = (0, 0)
@@ -83,7 +85,8 @@ package enum ServerEnvironment {
     return found
   }
 
-  /// Adds what gives all usual environments one size, so that no variable moves a program's stack.
+  /// Adds padding variables that round an environment's size up to whole pages, so that no variable moves a program's
+  /// stack.
   ///
   /// The kernel puts the texts and a pointer to each on the stack, and aligns both parts to 16 bytes.
   static func padded(_ entries: [String]) -> [String] {

@@ -2,18 +2,19 @@ package import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
-/// What a node has at the paths that Antithesis defines.
+/// The test templates and SDK files that a node has at the paths which Antithesis defines.
 package struct AntithesisFiles: Sendable {
   /// An executable file in a test template.
   package struct Executable: Sendable {
     package let template: String
     package let name: String
-    /// False if it is mounted, or was written on the node.
+    /// Whether the file comes from the container's image; false if it is mounted, or was written on the node.
     package let isOfImage: Bool
   }
 
   package static let templateFolder: String = "/opt/antithesis/test/v1"
-  /// An SDK that finds this library reports to it, and writes no file.
+  /// The path of Antithesis's native library; an SDK that finds it reports to it, and writes no file that Orrery could
+  /// read.
   package static let nativeLibrary: String = "/usr/lib/libvoidstar.so"
 
   package private(set) var executables: [Executable] = []
@@ -23,7 +24,8 @@ package struct AntithesisFiles: Sendable {
 }
 
 extension AntithesisFiles {
-  /// Those that a container will begin with; the sources of its mounts are absolute.
+  /// Finds the Antithesis files that a container will begin with, in its image and its mounts, whose sources must be
+  /// absolute.
   package init(of image: ContainerImage?, mounting placements: [NodeLayout.Placement]) {
     self.init()
     #if os(Linux)
@@ -53,7 +55,7 @@ extension AntithesisFiles {
 }
 
 extension ServerHost {
-  /// As they are now, with what a setup or an entrypoint has written.
+  /// The node's Antithesis files as they are now, including what a setup or an entrypoint has written.
   var antithesisFiles: AntithesisFiles {
     var found: AntithesisFiles = AntithesisFiles()
     #if os(Linux)

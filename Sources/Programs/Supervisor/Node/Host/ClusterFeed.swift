@@ -4,11 +4,11 @@ import Synchronization
 ///
 /// A run describes itself only when that thread has asked, so it reads no clock, and nothing in it changes.
 package final class ClusterFeed: Sendable {
-  /// Where a run stands.
+  /// How far a run has come, for the progress line.
   package struct Status: Equatable, Sendable {
-    /// The time of the programs' clocks.
+    /// The virtual time that the programs' clocks show.
     package let time: RawInstant
-    /// That time in words, and what the nodes wait for.
+    /// The virtual time in words, and what the nodes wait for.
     package let text: String
 
     package init(time: RawInstant, text: String) { (self.time, self.text) = (time, text) }
@@ -19,7 +19,8 @@ package final class ClusterFeed: Sendable {
 
   package init() {}
 
-  /// Called by a run at each step of a node.
+  /// Posts the status that `describe` returns, but only if one has been asked for; a run calls this at each step of a
+  /// node.
   package func offer(_ describe: () -> Status) {
     guard board.withLock({ $0.isAsked }) else { return }
     post(describe())

@@ -4,22 +4,25 @@ import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
-/// An image as one node runs it: the user, the folders and the variables that follow from both.
+/// A container image as one node runs it, with the user, the mounts and the variables that follow from the image and
+/// the role.
 struct Container {
-  /// Orrery's folders, in which an image or its mounts may have files of their own instead.
+  /// The folders that Orrery normally provides, but leaves to the container if its image or its mounts have files
+  /// there.
   private static let yielding: [String] = [NodePaths.directory, NodePaths.scenario, "/orrery"]
 
   let image: ContainerImage
   let root: RootFolder
-  /// That of the role, with the image's volumes, and without the image's links in its paths.
+  /// The role's layout, with the image's volumes added and the image's symbolic links resolved in its paths.
   private(set) var layout: NodeLayout
-  /// The folders of the disk that begin with the image's files; one may lie in another.
+  /// The container's volumes: folders on the simulated disk that begin with the image's files, and may lie in each
+  /// other.
   private(set) var volumes: [String] = []
   private(set) var credentials: Credentials = Credentials(of: 0)
   private(set) var directory: String = "/"
   private var home: String = "/"
 
-  /// An empty `user` stands for the image's.
+  /// Prepares an image to run as a user with a role's layout; an empty `user` stands for the image's own.
   init(of image: ContainerImage, as user: String, with written: NodeLayout) throws(ImageError) {
     self.image = image
     root = RootFolder(image.folder)
@@ -65,7 +68,7 @@ struct Container {
     return found
   }
 
-  /// Takes `USER[:GROUP]`, each a name or a number.
+  /// Sets the container's credentials and home from `USER[:GROUP]`, each a name in the image or a number.
   private mutating func become(_ text: String) throws(ImageError) {
     let rows = { [root] (path: String) -> [[Substring]] in
       root.lines(of: path).map { $0.split(separator: ":", omittingEmptySubsequences: false) }
@@ -89,14 +92,15 @@ struct Container {
     credentials.supplementary = Set(others + [number]).sorted()
   }
 
-  /// What comes before the variables of its role.
+  /// The container's default environment and that of its image, which the variables of its role override.
   func environment(named hostname: String) -> [String] {
     let path: String = SearchPath.standardFolders.joined(separator: ":")
     return ["HOME=\(home)", "HOSTNAME=\(hostname)", "PATH=\(path)", "PYTHONUNBUFFERED=1"]
       + (image.settings.environment ?? [])
   }
 
-  /// The path of a program on its `PATH`, in the image or among the files that are copied from a folder.
+  /// Looks a program up on the container's `PATH`, in the image or among the files to be copied in; returns the word
+  /// itself if that fails.
   func path(ofProgram word: String, given environment: [String], copyingFrom folder: String)
     -> String
   {

@@ -2,31 +2,32 @@ import Determinism
 import OrreryLinux
 package import OrreryTCP
 
-/// What one process of a node's program holds at an instant.
+/// The counts of the sockets, descriptors, threads and children of one process at an instant, from which leaks are
+/// found.
 package struct Holdings: Sendable {
   package enum Kind: Int, CaseIterable, Sendable {
     case brokenSockets, abandonedConnections, outgoingConnections, acceptedConnections
-    /// All but those of TCP connections.
+    /// The open descriptors, other than those of TCP connections.
     case descriptors
-    /// Those of the threads that are in a short sleep, as in a loop of heartbeats; an idle worker waits otherwise.
+    /// The threads that are in a short sleep, as in a loop of heartbeats; an idle worker waits in other ways.
     case sleepingThreads
     case threads
-    /// Zombies included.
+    /// The child processes, including zombies.
     case children
   }
 
-  /// What its own `getpid` returns.
+  /// The process's virtual ID, as its own `getpid` returns it.
   package let process: Int32
-  /// By the raw values of the kinds.
+  /// How many things of each `Kind` the process holds, indexed by the kind's raw value.
   package fileprivate(set) var counts: [Int] = Array(repeating: 0, count: Kind.allCases.count)
-  /// The other ends of its sockets, each once for a kind; a client has port zero.
+  /// The remote ends of the process's sockets, each once for each kind; the end of a client has port zero.
   package fileprivate(set) var peers: [(kind: Kind, end: Endpoint)] = []
 
   package var socketCount: Int { counts[..<Kind.descriptors.rawValue].reduce(0, +) }
 }
 
 extension ServerHost {
-  /// Of each living process, without those of commands.
+  /// What each living process of the node's program holds, leaving out the commands that run beside it.
   func holdings(at now: RawInstant) -> [Holdings] {
     #if os(Linux)
     if let kernel = (self as? Host)?.program?.kernel, kernel.failure == nil {

@@ -11,14 +11,15 @@ extension Host {
 
   var secrets: Secrets { plan.secrets }
 
-  /// Call whenever the node has a new stack or disk.
+  /// Connects the node's network stack and disk to the run's capture; call it whenever either is replaced.
   func attachCapture() {
     capture?.secrets = plan.secrets
     capture?.volumes.paths.formUnion(volumes.map(\.path))
     (stack.capture, disk.capture) = (capture, capture?.disk(of: nodeIndex))
   }
 
-  /// Nil unless it is a datagram of a run that is captured.
+  /// The capture's record of the flow to which a UDP datagram belongs; nil for other segments, or if nothing is
+  /// captured.
   func capturedFlow(of segment: Segment) -> CapturedFlow? {
     guard segment.kind == .datagram else { return nil }
     return stack.capturedFlow(from: segment.source, to: segment.destination, token: nil)
@@ -47,7 +48,7 @@ extension Host {
 }
 
 extension ProgramStep {
-  /// Masks the log; replies and assertions are masked once they have been parsed.
+  /// Masks secrets in the step's log lines; replies and assertions are masked later, once they have been parsed.
   mutating func mask(_ secrets: Secrets) {
     for line in output + commandOutput.map(\.line) {
       unmaskedLines[secrets.masking(line), default: []].append(line)

@@ -9,26 +9,29 @@ extension Host {
   var ownDisks: [NodeDisk] { layerDisk.map { [disk, $0.disk] } ?? [disk] }
   var disks: [NodeDisk] { mounts.isEmpty ? ownDisks : ownDisks + volumes.map(\.disk) }
 
-  /// Each once, however often it is mounted.
+  /// The shared volumes that the node mounts, each once however often it is mounted.
   var volumes: [SharedVolume] {
     mounts.reduce(into: []) { all, mount in
       if !all.contains(where: { $0 === mount.volume }) { all.append(mount.volume) }
     }
   }
 
-  /// A file that has its number and attributes on a disk; one of the layer keeps those that it had.
+  /// The record of a real file on the node's disk or a shared volume, which has its virtual inode number and
+  /// attributes.
+  ///
+  /// Files in the overlay have none here, and keep the number that they had.
   func file(_ status: stat) -> DataFile? {
     disk[status] ?? mounts.lazy.compactMap { $0.volume.disk[status] }.first
   }
 
-  /// A file whose changes a disk must see.
+  /// The simulated disk that journals the changes of a real file, and its record of the file; nil if none does.
   func journaled(_ status: stat) -> (disk: NodeDisk, file: DataFile)? {
     disks.lazy.compactMap { disk in disk[status].map { (disk, $0) } }.first
   }
 
   func mount(of disk: NodeDisk) -> VolumeMount? { mounts.first { $0.volume.disk === disk } }
 
-  /// The mount in which a path without links lies, and what its volume calls the path.
+  /// The mount of a shared volume in which a resolved path lies, and the path's name within that volume.
   func mount(at path: String) -> (mount: VolumeMount, name: String)? {
     guard !mounts.isEmpty, let top = layout.mount(of: path)?.path,
       let mount = mounts.first(where: { $0.path == top })
@@ -39,7 +42,7 @@ extension Host {
     )
   }
 
-  /// The disk that journals a path without links, and what that calls it.
+  /// The simulated disk that journals a resolved path, and the path's name on that disk; nil if none does.
   func diskEntry(of path: String) -> (disk: NodeDisk, name: String)? {
     if let (mount, name) = mount(at: path) {
       return name == mount.volume.path ? nil : (mount.volume.disk, name)
@@ -49,7 +52,7 @@ extension Host {
     return (layerDisk.disk, path)
   }
 
-  /// Where its disks are mounted, and their real folders.
+  /// The paths at which the node's disks and shared volumes are mounted, each with its real folder.
   var mountedDisks: [(path: String, real: String)] {
     (layout.hasDirectory ? [(NodePaths.directory, disk.root)] : [])
       + (layout.disk + layout.unshared).map { ($0, disk.real($0)) }
@@ -101,7 +104,9 @@ extension Host {
     return (losses.flatMap(\.items), losses.contains { $0.isTorn })
   }
 
-  /// An NFS volume rots with its server, and not with its clients.
+  /// Flips one bit, chosen by `position`, in a file of the node's disks, and returns that file's name.
+  ///
+  /// An NFS volume counts as its server's disk, and not as its clients'.
   func flipBit(at position: UInt64) -> String? {
     hasMetDiskFault = true
     let shared: [SharedVolume] =

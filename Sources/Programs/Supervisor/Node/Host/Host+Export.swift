@@ -5,7 +5,9 @@ import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
-/// The files of a kept run. CI uploads them, so they are only what the node has changed, with secrets masked.
+/// Exports the files of a run that is kept.
+///
+/// CI uploads them, so they are only what the node has changed, with secrets masked.
 extension Host {
   var originals: OriginalFiles {
     var sources: [(path: String, real: String)] = layout.placements.map {
@@ -51,6 +53,8 @@ extension Host {
       || ComposeVariables.isFile(named: path.split(separator: "/").last ?? "")
   }
 
+  /// Masks the secrets in a file's bytes, but in a binary file not those that are plain words.
+  ///
   /// A password such as `postgres` is all over a database's files, which masking would make unusable.
   private func masking(_ bytes: [UInt8]) -> [UInt8] {
     guard !plan.secrets.isEmpty else { return bytes }

@@ -5,27 +5,28 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// The instances of a node's program; there are two during a deployment.
+/// The state of a rolling deployment on a node, during which an old instance of its program runs beside the new one.
 struct Instances {
-  /// How many deployments came before the host's `program`.
+  /// How many deployments came before the host's current `program`.
   var number: Int = 0
   var old: SupervisedProgram?
-  /// When that has to run without input.
+  /// When the old instance has to run next, even without input.
   var oldWake: RawInstant?
-  /// When both next try the file locks for which they wait.
+  /// When the two instances next retry the file locks for which they wait.
   var nextLockPoll: RawInstant = 0
   var arePaused: Bool = false
 }
 
 extension Host {
-  /// Neither kernel hears when the other instance releases a file lock.
+  /// How often two instances retry their file locks, since neither's simulated kernel hears when the other releases
+  /// one.
   private static let lockPollInterval: RawDuration = 20_000_000
 
   var hostname: String {
     layout.hostname ?? NameZone.hostname(ofNode: name, instance: instances.number)
   }
 
-  /// When a process has to run without input.
+  /// When either instance of the node's program has to run next, even without input; `max` for never.
   var processWake: RawInstant {
     guard !instances.arePaused else { return .max }
     let own: RawInstant = program == nil ? .max : programWake ?? .max
@@ -67,7 +68,7 @@ extension Host {
     if file.put(line, at: 0) { ftruncate(file.number, line.count) }
   }
 
-  /// Lets some work see the old instance as the host's program, with its host name and ports.
+  /// Runs `work` with the old instance temporarily in the role of the host's `program`, with its host name and ports.
   func asOldInstance<Result>(_ work: () -> Result) -> Result {
     func exchange(by step: Int) {
       (program, instances.old) = (instances.old, program)
@@ -79,7 +80,7 @@ extension Host {
     return work()
   }
 
-  /// Runs the old instance, whose output joins that of the program.
+  /// Lets the old instance of a deployment run at an instant, and adds its output to the node's step.
   func runOldInstance(at now: RawInstant, wallClock: RawInstant, into step: inout HostStep) {
     guard let old = instances.old, !instances.arePaused else { return }
     if localState.hasLocked, instances.nextLockPoll <= now {

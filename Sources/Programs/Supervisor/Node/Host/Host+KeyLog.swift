@@ -5,7 +5,7 @@ import OrreryLinux
 import OrreryPlatform
 
 extension NodePaths {
-  /// Where programs log their TLS keys; like all of its folder it is not on the disk, and outlasts restarts.
+  /// The file to which programs log their TLS keys; it is not on the simulated disk, and outlasts restarts.
   static let keyLog: String = output + "/tls-keys"
 }
 
@@ -24,7 +24,7 @@ extension ServerRecording {
 extension Host {
   static let keyLogVariable: String = "SSLKEYLOGFILE="
 
-  /// Notes a key log that the scenario or the image has put elsewhere.
+  /// Notes the path in a command's `SSLKEYLOGFILE`, if the scenario or the image has set another than Orrery's.
   func noteKeyLog(of launch: Launch) {
     let entry: String? = launch.server?.environment.last { $0.hasPrefix(Self.keyLogVariable) }
     guard let name = entry?.dropFirst(Self.keyLogVariable.count) else { return }

@@ -1,7 +1,7 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// How a command starts on a node.
+/// Works out how a command is launched on a node: its path, directory, environment and limits.
 extension Host {
   var limits: ProgramLimits { plan.limits(ofNode: nodeIndex) }
 
@@ -27,7 +27,8 @@ extension Host {
     return launch
   }
 
-  /// Only a privileged process could raise the hard limit.
+  /// Reports it if the role asks for more descriptors than Orrery's hard limit, which only a privileged process could
+  /// raise.
   func noteLackOfDescriptors() {
     var own: rlimit = rlimit()
     getrlimit(Int32(RLIMIT_NOFILE.rawValue), &own)

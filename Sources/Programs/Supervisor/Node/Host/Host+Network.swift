@@ -5,9 +5,10 @@ import OrreryPlatform
 import OrreryTCP
 
 extension Host: NetworkFaultTarget {
-  /// What makes a comment of a line in `/etc/hosts` while its name is to fail.
+  /// The prefix that comments out a line of `/etc/hosts` while a DNS fault makes its name fail.
   private static let hidingMark: [UInt8] = Array("#dns-failure ".utf8)
-  /// How long a reader of loopback takes to wake, so that it sees a reply together with the FIN behind it.
+  /// How long a program takes to wake for a segment from a forwarded loopback port, so that it sees a reply together
+  /// with the FIN behind it.
   private static let wakeUpTime: RawDuration = 5_000
 
   func begin(_ fault: ConnectionFault) {
@@ -62,7 +63,8 @@ extension Host: NetworkFaultTarget {
     return middlebox.strikes + nameView.strikes
   }
 
-  /// Leaves to the name server those names of `/etc/hosts` that are to fail, and only those.
+  /// Comments out exactly those lines of `/etc/hosts` whose names are to fail, so that look-ups go to the simulated
+  /// name server.
   ///
   /// The file is changed in place, which an overlay shows at once. Lines that Orrery has not written stay.
   func hideFailingNames() {

@@ -7,13 +7,13 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// A node of a real server on Linux.
+/// The simulated machine of one real server on Linux: its network stack, its disks, its files and its running program.
 final class Host: ServerHost {
   let name: String
   let userName: String
   let sandbox: Sandbox
   let container: Container?
-  /// Those with which its programs start.
+  /// The users, groups and capabilities with which the node's programs start.
   let credentials: Credentials
   /// The real directory for all that belongs to the node but is not on its disk.
   let annex: String
@@ -26,30 +26,31 @@ final class Host: ServerHost {
   let files: NodeFiles
   let trust: NodeTrust?
   private(set) var installedCopies: [(source: String, name: String)] = []
-  /// The first file in its layer that it has synced, or else the first that it has written.
+  /// The first data file outside the simulated disk that the node has synced, or else the first that it has written.
   var strayData: StrayData?
   var hasMetDiskFault: Bool = false
   let nodeIndex: Int
   let plan: HostPlan
   let instruments: Instruments
-  /// The branch that has restored it from a snapshot, if any.
+  /// The run from a snapshot that has restored this node, if any.
   weak var branch: Branch?
   var program: SupervisedProgram?
-  /// When the program has to run without input; zero if it has some.
+  /// When the program has to run next even without input; zero if it has input now, and nil if only input can wake it.
   var programWake: RawInstant?
   var instances: Instances = Instances()
   var localState: LocalState = LocalState()
   var descriptorLimit: DescriptorLimit = DescriptorLimit()
   var syncs: SyncQueue = SyncQueue()
-  /// Nil for the lone node of a setup command, whose volumes are its own.
+  /// What this node shares with the others, such as volumes; nil for the lone node of a setup command.
   let commons: Commons?
   let mounts: [VolumeMount]
-  /// Nil unless it is a container whose layer is mounted.
+  /// The simulated disk for data in the container's overlay; nil unless the node is a container whose overlay is
+  /// mounted.
   private(set) var layerDisk: LayerDisk?
   var links: CommonsLinks = CommonsLinks()
-  /// The key logs that a fault may erase, which are read whenever the program ends.
+  /// The paths of TLS key logs that a fault may erase, which are therefore read whenever the program ends.
   var ownKeyLogs: [String] = []
-  /// What its setup command looks at, while that is recorded.
+  /// Records which files the node's setup command looks at, for the cache of its result; nil at other times.
   var inputs: SetupInputs?
   var capture: RunCapture? { didSet { attachCapture() } }
 
@@ -85,7 +86,7 @@ final class Host: ServerHost {
     joinCommons()
   }
 
-  /// The program ends before its files are removed.
+  /// Kills the node's programs before its files are removed.
   deinit { for instance in [instances.old, program] { instance?.kill() } }
 
   private static func disk(
@@ -98,7 +99,7 @@ final class Host: ServerHost {
     )
   }
 
-  /// Its user and group ID.
+  /// The ID of the node's user, which is also that of its group.
   var user: uid_t { credentials.users.real }
   var uncopiedPath: String? { files.uncopiedPath }
   var image: ContainerImage? { container?.image }
@@ -132,7 +133,8 @@ final class Host: ServerHost {
     return replaceFiles { FileTree.copy(other.directory, to: directory) && files.copy(other.files) }
   }
 
-  /// Empties all folders and the layer, and takes what some work then puts there as synced.
+  /// Empties the node's disk and overlay, and takes the files that `work` then puts there as synced; returns the result
+  /// of `work`.
   func replaceFiles(by work: () -> Bool) -> Bool {
     precondition(program == nil, "files are installed while nothing runs")
     let old: NodeDisk = disk

@@ -1,12 +1,12 @@
 import OrreryCapture
 
-/// What a fault does to whole instances of a node's program.
+/// What a fault does to a whole running instance of a node's program, of which there are two during a deployment.
 package enum InstanceAction: Hashable, Sendable {
-  /// Stops or continues all processes; the kernel goes on.
+  /// Stops or continues all processes of the node, while its network stack and disk go on.
   case pause, resume
   /// Makes the program the old instance, beside which another can start.
   case retireProgram
-  /// Spares the old instance.
+  /// Kills the current program, but not the old instance of a deployment.
   case killProgram
   case signalOldInstance(StopSignal)
   case killOldInstance

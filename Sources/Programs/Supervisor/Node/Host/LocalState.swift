@@ -1,15 +1,15 @@
 import OrreryLinux
 
-/// The signs that a node's programs have ever given of owning state there.
+/// The signs that a node's programs keep state on it: that they have ever synced, locked or written data files.
 package struct LocalState: Sendable {
   private static let claimEndings: [String] = [".pid", ".lock"]
   private static let systemFolders: [String] = ["/dev", "/proc", "/sys", "/orrery"]
 
   package internal(set) var hasSynced: Bool = false
   private(set) var hasLocked: Bool = false
-  /// Whether there is a data file, a pid file or a Unix socket.
+  /// Whether the node has ever created a data file, a pid file or a Unix socket.
   var hasFiles: Bool = false
-  /// Whether there is `StrayData` that no disk fault reaches.
+  /// Whether the node has written data outside its simulated disk, where no disk fault reaches it.
   package internal(set) var hasStrayData: Bool = false
 
   package init() {}
@@ -23,7 +23,7 @@ package struct LocalState: Sendable {
       || !path.hasSuffix(".log") && StrayData(at: path, isSynced: false) != nil
   }
 
-  /// Some loggers lock their file.
+  /// Notes that a program has locked a file, unless that is a log, which some loggers lock.
   mutating func note(locking path: @autoclosure () -> String) {
     if !hasLocked, !path().hasSuffix(".log") { hasLocked = true }
   }

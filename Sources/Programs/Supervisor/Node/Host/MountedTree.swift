@@ -2,14 +2,15 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// A node's file system as read from outside: overlaid folders, mounts on top, and links that cross between them.
+/// Resolves a node's paths from outside its namespace, through its overlay's layers, its mounts and the links between
+/// them.
 struct MountedTree {
   /// The real folders that make up the root, the uppermost first.
   let layers: [String]
-  /// Paths without links, each with the real file or folder that covers it.
+  /// The node's mount points, with links resolved, each with the real file or folder that is mounted there.
   let mounts: [(path: String, real: String)]
 
-  /// The real path of what a path leads to; nil if nothing is there.
+  /// The real path of the file to which a path of the node leads; nil if nothing is there.
   func real(_ path: String) -> String? { resolve(path)?.reals.first }
 
   /// The entries of a folder, sorted.
@@ -23,7 +24,7 @@ struct MountedTree {
     }
   }
 
-  /// A path without links, and what each layer has there.
+  /// A resolved path of the node, and the real file or folder that each layer has there.
   private typealias Entry = (path: String, reals: [String])
 
   private func resolve(_ path: String) -> Entry? {

@@ -3,9 +3,9 @@ import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
-/// The mounts of a container, as copies.
+/// Sets up a container's volumes and bind mounts, which are copies of their sources.
 extension NodeFiles {
-  /// They change from one command to the next, and may be large.
+  /// The names that are not copied into a container, since they change from one command to the next and may be large.
   static let leftOut: [String] = [".orrery", ".git"] + BytecodeCalls.leftovers
 
   /// Fills volumes from the image and bind mounts from a folder; an inner mount covers an outer one.
@@ -37,7 +37,8 @@ extension NodeFiles {
         || prepare(container.directory + "/") != nil)
   }
 
-  /// Makes the folders above a path of the disk; nil if a link is in the way, which could lead anywhere.
+  /// Creates the folders above a path on the disk, and returns its real path; nil if a link is in the way, which could
+  /// lead anywhere.
   private func prepare(_ path: String) -> String? {
     let isSafe: Bool = FileTree.ancestors(of: path).allSatisfy {
       FileTree.makeFolder(volumes + $0) && FileTree.status(of: volumes + $0)?.isDirectory == true
@@ -58,7 +59,8 @@ extension NodeFiles {
       }
   }
 
-  /// Makes whiteouts, since a bind mount hides what the image has in its folder.
+  /// Creates overlay whiteouts in `upper` for the entries of `lower`, since a bind mount hides what the image has in
+  /// its folder.
   private static func hide(_ lower: String, behind upper: String) {
     guard [lower, upper].allSatisfy({ FileTree.status(of: $0)?.isDirectory == true }) else {
       return

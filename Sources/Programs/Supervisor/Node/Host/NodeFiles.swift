@@ -3,7 +3,7 @@ import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
-/// What a node has besides its directory: the other folders of its disk, and its layer.
+/// A node's files outside its working directory: the other folders of its simulated disk, and its writable overlay.
 final class NodeFiles {
   let layout: NodeLayout
   /// The real directory that has the other folders of the disk under their absolute paths.
@@ -12,7 +12,7 @@ final class NodeFiles {
   private let user: uid_t
   private let container: Container?
   var uncopiedPath: String?
-  /// Made when it is first needed.
+  /// The node's writable overlay, which is created when it is first needed.
   private(set) var layer: NodeLayer?
 
   init(
@@ -31,7 +31,7 @@ final class NodeFiles {
     clear()
   }
 
-  /// Empties all of it.
+  /// Discards the overlay, and empties the folders of the disk.
   func clear() {
     layer = nil
     guard !layout.disk.isEmpty else { return }
@@ -48,7 +48,7 @@ final class NodeFiles {
     return made
   }
 
-  /// Makes the layer ready for a program.
+  /// Mounts the node's overlay, with its generated files of `/etc`, unless that has been done.
   func mountLayer(of host: Host) throws(ProgramFailure) {
     let layer: NodeLayer = try ownLayer()
     guard !layer.isMounted else { return }
@@ -66,7 +66,8 @@ final class NodeFiles {
     try layer.mount(withFolders: Sandbox.mountPoints + lasting, in: layout)
   }
 
-  /// Copies in what the layout places, from the scenario's folder; `directory` is the node's real one.
+  /// Copies the files that the layout asks for from the scenario's folder to the node; `directory` is its real working
+  /// directory.
   func place(from folder: String, beside directory: String) -> Bool {
     if let container { return mount(in: container, from: folder) }
     return layout.placements.allSatisfy { placement in
@@ -82,12 +83,12 @@ final class NodeFiles {
     }
   }
 
-  /// Copies some of the user's files.
+  /// Copies a file or folder of the user's, without Python's caches; returns whether that succeeded.
   static func copy(_ source: String, to target: String) -> Bool {
     FileTree.copy(source, to: target, without: BytecodeCalls.leftovers)
   }
 
-  /// Takes over what another node with the same layout has.
+  /// Copies the disk folders and the overlay of another node with the same layout; returns whether that succeeded.
   func copy(_ other: NodeFiles) -> Bool {
     layout.disk.allSatisfy { FileTree.copy(other.volumes + $0, to: volumes + $0) }
       && other.layer.map { (try? ownLayer())?.copy($0) ?? false } ?? true

@@ -2,12 +2,12 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The files that a node was given, which tell what it has changed.
+/// The files that a node was given at its start, with which its files are compared to find what it has changed.
 final class OriginalFiles {
-  /// A smaller file may equal another by chance.
+  /// The least size at which equal contents are taken for a copy; smaller files may be equal by chance.
   private static let leastCopy: Int = 16
 
-  /// Paths on the node, each with the real path that it began as; an image has the empty path.
+  /// The paths on the node that were filled at its start, each with its real source; an image has the empty path.
   private let sources: [(path: String, real: String)]
   /// The real paths of the user's files, by size.
   private lazy var bySize: [Int: [String]] = sources.reduce(into: [:]) { index, source in

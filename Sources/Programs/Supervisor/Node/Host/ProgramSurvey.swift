@@ -10,31 +10,31 @@ package struct ProgramSurvey: Sendable {
   package var waits: [String] = []
   /// Whether a thread could run.
   package var isBusy: Bool = false
-  /// See `ProgramStep.isStuck`.
+  /// Whether the program waits on futexes that no timer, child or input can wake.
   package var isStuck: Bool = false
   /// Whether the first thread of every process waits without a timeout.
   package var waitsForEver: Bool = true
   /// The nanoseconds until the latest timeout; the housekeeping threads of runtimes, in futexes, do not count.
   package var longestWait: RawDuration = 0
-  /// How many bytes it has written to its log and its assertions.
+  /// How many bytes the program has written to its log and its assertions.
   package var output: Int = 0
-  /// What it has logged since the last line break.
+  /// What the program has logged since the last line break.
   package var unendedLine: String = ""
-  /// The remote ends of its open TCP connections, each once.
+  /// The remote ends of the program's open TCP connections, each once.
   package var peers: [String] = []
 }
 
-/// Some of the processes of a node.
+/// A selection among the processes of a node.
 package enum ProcessScope: Hashable, Sendable {
   case all
-  /// A command with its descendants, or for nil the node's program with its own.
+  /// The command with a number and its descendants, or for nil the node's program and its descendants.
   case tree(command: Int?)
 
   fileprivate func covers(command: Int?) -> Bool { self == .all || self == .tree(command: command) }
 }
 
 extension ServerHost {
-  /// Looks at its program without changing it.
+  /// What the threads of the node's program wait for now; taking the survey does not affect the run.
   package var survey: ProgramSurvey { survey(of: .all) }
 
   package func survey(of scope: ProcessScope) -> ProgramSurvey {
@@ -47,9 +47,9 @@ extension ServerHost {
     return ProgramSurvey()
   }
 
-  /// Sends each process the signal at which its runtime logs a traceback, if there is one; it may die of that.
+  /// Sends each process the signal at which its runtime logs a traceback, and returns whether any has such a signal.
   ///
-  /// Returns whether any has one.
+  /// A process may die of it.
   package func askForTracebacks(of scope: ProcessScope) -> Bool {
     #if os(Linux)
     var hasAsked: Bool = false
@@ -127,10 +127,10 @@ extension TracedThread {
 }
 
 extension TracedProcess {
-  /// Nil if it has no handler for such a signal.
+  /// The signal at which the process's runtime prints a traceback; nil if it has no handler for one.
   ///
-  /// Go and Java answer SIGQUIT. Python and Ruby answer SIGINT, but pytest then keeps the traceback to itself;
-  /// it enables Python's `faulthandler`, which answers SIGABRT.
+  /// Go and Java answer SIGQUIT. Python and Ruby answer SIGINT, but pytest then keeps the traceback to itself; it
+  /// enables Python's `faulthandler`, which answers SIGABRT.
   fileprivate var tracebackSignal: Int32? {
     let caught: UInt64 = ProcessFile("status", of: identifier).signalSets(["SigCgt"])[0]
     let choices: [Int32] = CodeLocation.isInterpreter(identifier) ? [SIGABRT, SIGINT] : [SIGQUIT]

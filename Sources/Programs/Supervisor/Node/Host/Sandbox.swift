@@ -12,16 +12,16 @@ final class Sandbox {
   /// A mount below the root; the kinds are those of `orrery_mount`.
   private typealias Mount = (source: String, target: String, kind: orrery_mount_kind)
 
-  /// The folders of a node's root that it prepares, which are read-only.
+  /// The folders of a node's root that Orrery prepares and mounts read-only.
   private static let prepared: [String] = ["/dev", "/orrery"]
-  /// Those that it covers at each start.
+  /// The folders of a node's root that are covered by a mount at each start.
   static let mountPoints: [String] =
     prepared + ["/proc", "/sys", "/tmp", "/run", NodePaths.directory, NodePaths.scenario]
 
-  /// The same in a container, which has its own `/tmp` and `/run`.
+  /// The folders that are covered by a mount in a container, which keeps its own `/tmp` and `/run`.
   static let coveredInImages: [String] = mountPoints.filter { $0 != "/tmp" && $0 != "/run" }
 
-  /// The entries of `/tmp` into which the links on some paths lead.
+  /// A cache of the entries of `/tmp` into which the symbolic links along some paths lead.
   private static let linkedEntries: ProcessCache<[String], [String]> = ProcessCache()
 
   let directories: WorkingDirectories
@@ -31,7 +31,7 @@ final class Sandbox {
   private let outwardLinks: OutwardLinks
   private let programs: ProgramFolder
 
-  /// Prepares the root for nodes that see a folder as `/scenario`.
+  /// Prepares the root directory for nodes that see a real folder as `/scenario`.
   init(folder: String, hasMocks: Bool = false, hasHooks: Bool = false) throws(ProgramFailure) {
     // Each unsynced file costs us a descriptor.
     var limit = rlimit()
@@ -63,7 +63,8 @@ final class Sandbox {
     }
   }
 
-  /// A relative link out of `/scenario` would lead elsewhere than on the machine, so an absolute one covers it.
+  /// Covers each relative link that leads out of `/scenario` with an absolute one, since it would lead elsewhere than
+  /// on the machine.
   private func coverOutwardLinks() {
     for (index, link) in outwardLinks.relative.enumerated() {
       let cover: String = "\(directories.directory(of: "links"))/\(index)"
@@ -83,7 +84,8 @@ final class Sandbox {
     }
   }
 
-  /// What appears in the temporary folders: the entries that are named, and those into which a link leads.
+  /// The mounts that show a node those entries of the machine's temporary folders which its command names or links lead
+  /// into.
   private func temporaryMounts(for texts: [String]) -> [Mount] {
     // An environment has at least 4 KiB, and splitting it by characters would be a tenth of a short run.
     let (slash, separators): (UInt8, [UInt8]) = (UInt8(ascii: "/"), Array(":= ".utf8))
@@ -103,7 +105,7 @@ final class Sandbox {
     }
   }
 
-  /// What a node has besides its layer and its disk; a container sees none of the machine's programs.
+  /// The mounts that a node has besides its overlay and its disk; a container sees none of the machine's programs.
   private func commonMounts(for host: Host, texts: [String]) -> [Mount] {
     guard host.container == nil else {
       return containerMounts(for: host.layout)
@@ -130,7 +132,8 @@ final class Sandbox {
     return mounts + above + [(NodeLayer.workspace, path, orrery_writable)]
   }
 
-  /// In an `/orrery` of the image, only what lies in ours is mounted.
+  /// Orrery's own mounts for a container; if the image has an `/orrery` too, only the folders within Orrery's are
+  /// mounted there.
   private func containerMounts(for layout: NodeLayout) -> [Mount] {
     let common: [Mount] = shared.filter {
       Self.coveredInImages.contains(where: $0.target.isPath) && $0.target != SearchPath.ownFolder
@@ -146,7 +149,7 @@ final class Sandbox {
     return inner.map { ("", "/orrery/" + $0, orrery_new_folder) } + common
   }
 
-  /// Its disk, its shared volumes and its tmpfs folders, each after those that it lies in.
+  /// The mounts of a node's disk, shared volumes and tmpfs folders, each after those that it lies in.
   private func dataMounts(for host: Host) -> [Mount] {
     let layout: NodeLayout = host.layout
     var mounts: [Mount] = (layout.disk + layout.unshared).map {
@@ -168,7 +171,7 @@ final class Sandbox {
     return ordered + layout.readOnly.map { (NodeLayer.root + $0, $0, orrery_sealed) }
   }
 
-  /// Lets some work see how a node's next program is confined; `texts` are its words and environment.
+  /// Calls `work` with the namespaces and mounts for a node's next program; `texts` are its arguments and environment.
   func confining<Result>(
     _ host: Host, texts: [String], work: (UnsafePointer<orrery_sandbox>) -> Result
   ) -> Result {

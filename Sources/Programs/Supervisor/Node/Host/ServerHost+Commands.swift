@@ -6,7 +6,7 @@ import OrreryTCP
 /// What a command beside a real server has done.
 package enum CommandEvent: Sendable {
   case wrote(String)
-  /// Its first process has ended; those that it has started may go on.
+  /// The command's first process has ended; those that it has started may go on.
   case ended(ProgramFailure)
 }
 
@@ -44,7 +44,8 @@ extension ServerHost {
 
 #if os(Linux)
 extension Host {
-  /// `Launch.spawn` in the namespaces of one of its processes.
+  /// Starts a command as `Launch.spawn` does, but in the namespaces of one of the node's processes; returns its real
+  /// ID.
   func spawn(
     _ launch: Launch, beside process: pid_t, streams: [Int32], group: pid_t, filter: [UInt]?
   ) throws(ProgramFailure) -> pid_t {
@@ -64,7 +65,9 @@ extension Host {
 }
 
 extension SupervisedProgram {
-  /// The command joins the real process group too, so whatever ends the program ends it.
+  /// Starts a command beside the program, and returns its number.
+  ///
+  /// It joins the real process group, so whatever ends the program ends it.
   fileprivate func execute(_ launch: Launch, on host: Host) throws(ProgramFailure) -> Int {
     guard kernel.failure == nil else { throw .notStarted(call: "setns", code: ESRCH) }
     let input: InputPipe = try InputPipe()

@@ -7,14 +7,14 @@ package enum NodeEntry: Sendable {
   package static let largestFile: Int = 64 << 20
 
   case file([UInt8])
-  /// Its entries in order; those of folders end with a slash.
+  /// A folder, with the sorted names of its entries; those of folders end with a slash.
   case folder([String])
   case tooLarge
   case missing
 }
 
 extension ServerHost {
-  /// Reads an absolute path from outside, which the node does not notice; its program need not run.
+  /// Reads the file or folder at an absolute path of the node, which does not notice; its program need not be running.
   func entry(at path: String) -> NodeEntry {
     #if os(Linux)
     guard let host = self as? Host else { return .missing }

@@ -6,14 +6,14 @@ import OrreryTCP
 
 /// A living process of a node's program, as an operator or the OOM killer sees it.
 package struct ProcessSummary: Sendable {
-  /// What its own `getpid` returns.
+  /// The process's virtual ID, as its own `getpid` returns it.
   package let identifier: Int32
   package let isMain: Bool
-  /// Its arguments with spaces between them, or the title that it has put in their place.
+  /// The process's arguments with spaces between them, or the title that it has put in their place.
   package let commandLine: String
-  /// The nanoseconds since it began, or since input last ended a wait of it.
+  /// The time since the process began, or since input last ended one of its waits.
   package let idleTime: RawDuration
-  /// Whether it computes, sleeps, syncs a file or waits on one connection, none of which is a wait for work.
+  /// Whether the process computes, sleeps, syncs a file or waits on one connection, as opposed to waiting for new work.
   package let isOccupied: Bool
 }
 
@@ -27,7 +27,7 @@ package enum StopSignal: String, CaseIterable, Sendable {
   case user2 = "SIGUSR2"
   case windowChange = "SIGWINCH"
 
-  /// By any of Docker's spellings, such as `SIGINT`, `INT` and `2`.
+  /// Parses a signal in any of Docker's spellings, such as `SIGINT`, `INT` and `2`.
   package init?(named text: String) {
     let name: String = "SIG" + text.uppercased().trimmingPrefix("SIG")
     guard
@@ -50,7 +50,8 @@ package enum StopSignal: String, CaseIterable, Sendable {
 }
 
 extension ProgramFailure {
-  /// Whether a program that was told to stop may end so: with code 0, by the signal, or as a shell reports that.
+  /// Whether this is a normal end for a program that was told to stop: exit code 0, death by the signal, or a shell's
+  /// code for that.
   package var isOrderly: Bool {
     let signals: [Int32] = StopSignal.allCases.map(\.number) + [SIGKILL]
     return switch self {
@@ -62,7 +63,7 @@ extension ProgramFailure {
 }
 
 extension ServerHost {
-  /// The processes of its program in the order of creation, without those of commands.
+  /// The living processes of the node's program in the order of creation, without those of commands beside it.
   package var processes: [ProcessSummary] {
     #if os(Linux)
     if let kernel = (self as? Host)?.program?.kernel, kernel.failure == nil {
@@ -125,6 +126,8 @@ extension ProcessSummary {
 }
 
 extension TracedThread {
+  /// Whether the thread is at work or in the middle of a request, as opposed to waiting for new work.
+  ///
   /// Only the waits of a first thread count, since the others may be the housekeeping of a runtime.
   fileprivate var isOccupied: Bool {
     guard let call, call.hasWaited, call.sync == nil else { return true }

@@ -1,14 +1,14 @@
 package import OrreryTCP
 
-/// What has failed for the programs of a node in one step.
+/// The failures that a node's programs have met in one step, such as a lack of descriptors or a retry storm.
 package struct Setbacks: Sendable {
-  /// The first call that has got no descriptor.
+  /// The name of the first call that failed because a fault denied it a descriptor.
   package var deniedCall: String?
   package var spinsOnAccept: Bool = false
   package var deniedConnections: [ConnectionLimit.Hit] = []
   package var storm: RetryChain?
   package var hiddenErrors: [HiddenError] = []
-  /// Since the node last lost power.
+  /// The broken connections, failed look-ups and HTTP errors that the node has met since it last lost power.
   package var disruptions: Disruptions = Disruptions()
 }
 

@@ -6,11 +6,11 @@ package import OrreryTCP
 
 /// The paths that every real server sees.
 package enum NodePaths {
-  /// Its working directory and home, on the simulated disk.
+  /// A server's working directory and home, on the simulated disk.
   package static let directory: String = "/node"
   /// The folder of the scenario, read-only.
   package static let scenario: String = "/scenario"
-  /// The folder for what a program reports; its `sdk.jsonl` is a link to `assertions`.
+  /// The folder for what a program reports to Orrery; its `sdk.jsonl` is a link to the file of assertions.
   package static let output: String = "/orrery/out"
   /// Where assertions go, one JSON object on each line.
   package static let assertions: String = "/orrery/out/assertions.jsonl"
@@ -20,7 +20,7 @@ package enum NodePaths {
   package static let history: String = "/orrery/out/history"
 }
 
-/// How the nodes of a run are made.
+/// The configuration from which the simulated machines of a run's real servers are made.
 package struct HostPlan: Hashable, Sendable {
   package typealias Service = NameZone.Service
 
@@ -30,22 +30,23 @@ package struct HostPlan: Hashable, Sendable {
   package var names: [String] = []
   package var services: [Service] = []
   package var hostnames: [Hostname] = []
-  /// One for each node, or none if no node has more than its directory.
+  /// The folders, mounts and image of each node; empty if no node has more than its working directory.
   package var layouts: [NodeLayout] = []
   /// How many processors a node reports; its threads run one at a time all the same.
   package var processors: Int = 1
   package var secrets: Secrets = Secrets()
-  /// The folder that they see as `/scenario`.
+  /// The real folder that the nodes see as `/scenario`.
   package var folder: String = "."
   package var limits: ProgramLimits = ProgramLimits()
-  /// What the files of a node may take, in MiB.
+  /// The capacity of each node's simulated disk, in MiB.
   package var diskSize: Int = 1_024
   /// Whether the disk gives the guarantees of ext4, and not only those of `names: "strict"`.
   package var isExt4: Bool = true
   /// The probability of a thread switch at a system call, in parts per million.
   package var switching: UInt64 = 100_000
   package var breakpoints: BreakpointPlan = BreakpointPlan()
-  /// Whether short sleeps in a row grow longer.
+  /// Whether a process's repeated short sleeps grow longer, which saves calls while it idles (the option
+  /// `timer_slack`).
   package var hasTimerSlack: Bool = false
   /// What the wall clocks show when the boot begins, in nanoseconds since 1970.
   package var epoch: RawInstant = CalendarTime.usual.nanoseconds
@@ -54,20 +55,20 @@ package struct HostPlan: Hashable, Sendable {
   package init() {}
 }
 
-/// A program for a node.
+/// A command to start on a node, with its arguments and environment.
 package struct ServerCommand: Hashable, Sendable {
   /// The command as the scenario writes it, which is what `--allow` names.
   package let written: [String]
-  /// The same with its variables replaced.
+  /// The command's program and arguments, with the scenario's variables replaced.
   package let words: [String]
-  /// Variables as `NAME=value`.
+  /// The command's environment variables, each as `NAME=value`.
   package let environment: [String]
   /// Whether stdout carries replies; otherwise it is a log like stderr.
   package let replies: Bool
   var isSetup: Bool = false
-  /// Whether an allowed program of this run has asked for it, which stands for `--allow`.
+  /// Whether a program of this run that is itself allowed has asked for the command, so that it needs no `--allow`.
   package var isAskedByProgram: Bool = false
-  /// Whether it is a script of Orrery's, which needs no `--allow` and gets none of an image's variables.
+  /// Whether the command is a script of Orrery's, which needs no `--allow` and gets none of an image's variables.
   var isOrrerysOwn: Bool = false
 
   package init(written: [String], words: [String], environment: [String], replies: Bool) {
@@ -76,9 +77,10 @@ package struct ServerCommand: Hashable, Sendable {
   }
 }
 
-/// What a node did at one instant.
+/// What a node did when it was run at one instant: its program's output, the segments that it sent, and its disk
+/// activity.
 package struct HostStep: Sendable {
-  /// What its program did; the time to wake includes the timers of TCP.
+  /// What the node's program did; its time to wake includes the timers of TCP.
   package var program: ProgramStep = ProgramStep()
   package var segments: [Segment] = []
   package var hasWritten: Bool = false
@@ -89,9 +91,10 @@ package struct HostStep: Sendable {
   package var localState: LocalState = LocalState()
   /// Why the instance that a deployment replaces is gone, if it has ended in this step.
   package var endOfOldInstance: ProgramFailure?
-  /// The other nodes that have something to see at once, through a shared volume or a shared loopback.
+  /// The indices of the other nodes that must run at once, since a shared volume or loopback has something new for
+  /// them.
   package var alerted: [Int] = []
-  /// What it has done to other nodes, each as the rest of a sentence about it.
+  /// What the node has done to other nodes, each as words that follow its name in a sentence.
   package var deeds: [String] = []
 }
 
@@ -100,44 +103,49 @@ package protocol ServerHost: NetworkFaultTarget {
   var name: String { get }
   var image: ContainerImage? { get }
   var secrets: Secrets { get }
-  /// The real path of its directory.
+  /// The real path of the node's working directory.
   var directory: String { get }
-  /// Why its disk faults have proved less than they seem to, as the rest of a sentence about it.
+  /// Why the node's disk faults have tested less than they seem to, as words that follow its name; nil if they have
+  /// not.
   var doubtAboutDisk: String? { get }
   /// The file at which `install` has failed, with the reason, if that is known.
   var uncopiedPath: String? { get }
   /// What a test program has written to `NodePaths.history`.
   var history: [UInt8]? { get }
-  /// The XML files that its programs have written to its disk or its layer, such as JUnit reports.
+  /// The contents of the XML files that the node's programs have written, such as JUnit reports.
   var writtenXML: [[UInt8]] { get }
-  /// Is given its traffic and its writes, if a story or a page needs them.
+  /// The capture that records the node's traffic and writes; nil unless a story or a page needs them.
   var capture: RunCapture? { get set }
   /// Whether a call has failed because the files had reached their limit.
   var hasExceededCapacity: Bool { get }
-  /// Its marks whose functions none of its programs has had.
+  /// The node's marks whose functions were found in none of the programs that it has run.
   var unresolvedMarks: [BreakpointPlan.Mark] { get }
 
-  /// Replaces its files by copies of some paths, as synced; a directory with an empty name gives its entries.
+  /// Replaces the node's files by copies of some real paths, which count as synced; returns whether that succeeded.
   ///
-  /// What its layout places is copied too.
+  /// A directory with an empty name gives its entries. The files that the node's layout asks for are copied too.
   func install(_ files: [(source: String, name: String)]) -> Bool
-  /// Replaces its files by copies of those of another host with the same layout.
+  /// Replaces the node's files by copies of those of another host with the same layout.
   func install(filesOf other: any ServerHost) -> Bool
-  /// Copies what it has changed in its directory to a path, and what elsewhere to that path with `.root` after it.
+  /// Copies the files that the node has changed: those of its directory to `path`, and all others to `path` with
+  /// `.root` appended.
   func export(to path: String) -> Bool
   func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure)
-  /// Kills the program; the kernel closes its connections.
+  /// Kills the node's program, whose connections the simulated kernel then closes.
   func stop()
-  /// Tells it that faults can strike from now on; after a boot that several seeds share, it gets a seed of its own.
+  /// Tells the node that faults can strike from now on; after a boot that several seeds share, it draws from `seed`
+  /// from here on.
   func endBoot(drawingFrom seed: UInt64?)
   func feed(_ line: String)
   func receive(_ segment: Segment, at now: RawInstant)
-  /// Ends the syncs up to a number.
+  /// Completes the node's pending fsyncs up to the one with a number.
   func finishSyncs(through number: Int)
   func run(at now: RawInstant, wallClock: RawInstant) -> HostStep
   func isListening(on port: UInt16) -> Bool
 
-  /// Kills the program and the kernel, and undoes unsynced changes; returns a clause for each.
+  /// Simulates a power loss: kills the program, forgets its connections and undoes unsynced changes.
+  ///
+  /// It returns a description of each loss, and whether a write was torn.
   func losePower(seed: UInt64, tears: Bool) -> (items: [String], isTorn: Bool)
   func setDisk(isFull: Bool, failureDropsPages: Bool?)
   /// How many calls a fault has failed with ENOSPC, and with EIO, so far.
@@ -176,12 +184,13 @@ extension HostPlan {
     #endif
   }
 
-  /// What `ServerHost.install` takes for some paths in the folder.
+  /// The arguments of `ServerHost.install` that copy some paths of the scenario's folder under their last components.
   package func copies(of paths: [String]) -> [(source: String, name: String)] {
     paths.map { ("\(folder)/\($0)", String($0.split(separator: "/").last ?? "")) }
   }
 
-  /// What a node is given for a word of a command, which may name a file in the folder or beside it.
+  /// Translates a word of a command into the path that a node sees, if it names a file in the scenario's folder or
+  /// beside it.
   func path(for word: String) -> String {
     if hasFile(word) { return "\(NodePaths.scenario)/\(word.trimmingPrefix("./"))" }
     guard word.hasPrefix("../"), MachinePath.isFile("\(folder)/\(word)") else { return word }
@@ -192,7 +201,7 @@ extension HostPlan {
 
   package var hasFolder: Bool { MachinePath.isFolder(folder) }
 
-  /// Whether a word of a command is the relative path of a file in the folder.
+  /// Whether a word of a command is the relative path of a file in the scenario's folder.
   ///
   /// One without a dot or a slash is not: `serve` may be a subcommand although a file has that name.
   package func hasFile(_ word: String) -> Bool {

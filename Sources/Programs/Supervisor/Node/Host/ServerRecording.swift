@@ -6,41 +6,42 @@ import Synchronization
 ///
 /// Another thread may read the logs while the run goes on.
 package final class ServerRecording: @unchecked Sendable {
-  /// What a node has logged.
+  /// One line of a node's log.
   package struct Line: Sendable {
     package let node: String
-    /// On the clock of the programs; nil for a line of a setup command, which has a clock of its own.
+    /// When the line was written, on the programs' clock; nil for a line of a setup command, which has a clock of its
+    /// own.
     let time: RawInstant?
     package let text: String
   }
 
-  /// At least so many of the last log lines are kept.
+  /// At least this many of the latest log lines are kept.
   private static let keptLines: Int = 500_000
 
-  /// Their directories last as long as they do.
+  /// The nodes of the run, which are kept because their directories are removed with them.
   package var hosts: [any ServerHost] = [] {
     didSet {
       book.withLock { $0.nodes = hosts.map(\.name) }
       for host in hosts { host.capture = details }
     }
   }
-  /// The time of the programs' clocks at which the world began; nil while the cluster starts.
+  /// The time on the programs' clocks at which the boot ended and the simulated run began; nil during the boot.
   package var lead: RawInstant? {
     get { book.withLock { $0.lead } }
     set { book.withLock { $0.lead = newValue } }
   }
-  /// Is given each line as it is written, on the thread of the run.
+  /// A function that is given each log line as it is written, on the thread of the run.
   package var follower: ((Line) -> Void)?
-  /// The events that programs have recorded through the control interface.
+  /// The operations that programs have recorded through Orrery's control interface, as the bytes of a history.
   package var operations: [UInt8] = []
-  /// `HostPlan.epoch`, for the times of packets.
+  /// What the wall clocks show when the boot begins, from which the times of captured packets count.
   package var epoch: RawInstant = CalendarTime.usual.nanoseconds
   private let book: Mutex<(nodes: [String], lead: RawInstant?, lines: [Line])> = Mutex(
     ([], nil, []))
   private var refusals: [(nodeIndex: Int, time: RawInstant, name: String)] = []
   private var capture: PacketCapture?
 
-  /// What stories and pages are made of; nil unless one is wanted.
+  /// The detailed capture of traffic and writes from which stories and pages are made; nil unless one is wanted.
   package let details: RunCapture?
 
   package init(capturing: Bool, details: RunCapture? = nil) {
@@ -50,7 +51,7 @@ package final class ServerRecording: @unchecked Sendable {
 
   private var secrets: Secrets { hosts.first?.secrets ?? Secrets() }
 
-  /// Takes in a log line; one of a setup command has no time.
+  /// Adds a line to a node's log; a line of a setup command has no time.
   package func add(_ text: String, of nodeIndex: Int, at time: RawInstant?) {
     let line: Line = Line(node: hosts[nodeIndex].name, time: time, text: text)
     book.withLock { book in
@@ -72,7 +73,7 @@ package final class ServerRecording: @unchecked Sendable {
     refusals.append((nodeIndex, time, secrets.masking(name)))
   }
 
-  /// A line for the first time that each node met each refusal.
+  /// A report with one line for the first time that each node met each feature that is not simulated.
   package var refused: String {
     refusals.map {
       "\(CallLog.seconds(of: $0.time - (lead ?? 0))) \(nodes[$0.nodeIndex]) \($0.name)\n"
@@ -95,19 +96,19 @@ package final class ServerRecording: @unchecked Sendable {
   /// The names of the nodes.
   package var nodes: [String] { book.withLock { $0.nodes } }
 
-  /// The log of the node at a place, with the seconds of the run before each line.
+  /// The log of the node with an index, with the seconds of the run before each line.
   package func log(of nodeIndex: Int) -> String {
     let (nodes, lead, lines) = book.withLock { $0 }
     return lines.filter { $0.node == nodes[nodeIndex] }
       .map { "\(Self.stamp(of: $0, after: lead)) \($0.text)\n" }.joined()
   }
 
-  /// The history that its test program has written.
+  /// The history of operations that a node's test program has written, with secrets masked.
   package func history(of nodeIndex: Int) -> [UInt8]? {
     hosts[nodeIndex].history.map { secrets.masking($0) }
   }
 
-  /// Copies the files that it has changed; false if that fails.
+  /// Copies the files that a node has changed to a path; returns false if that fails.
   package func copyFiles(of nodeIndex: Int, to path: String) -> Bool {
     hosts[nodeIndex].export(to: path)
   }

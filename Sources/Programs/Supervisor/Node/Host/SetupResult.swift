@@ -1,7 +1,8 @@
 import Determinism
 import Synchronization
 
-/// The result of a setup command, which this process keeps for all of its runs, and `SetupStore` for others.
+/// The files and output of a node's setup command, which this process keeps for all its runs, and `SetupStore` for
+/// other processes.
 ///
 /// The command runs supervised, alone and with one seed, so its result is the same in every process.
 package final class SetupResult: @unchecked Sendable {
@@ -17,7 +18,7 @@ package final class SetupResult: @unchecked Sendable {
       (self.files, self.command) = (files, command)
     }
 
-    /// A node with the files that the command begins with.
+    /// Creates a node with the files that the setup command begins with.
     func makeHost(instruments: Instruments) throws(ProgramFailure) -> any ServerHost {
       let users: [String] = plan.names.indices.map { $0 == node ? user : "" }
       let host: any ServerHost =
@@ -38,24 +39,24 @@ package final class SetupResult: @unchecked Sendable {
   private static let mostKept: Int = 32
   /// The virtual time that a setup command may take, 10 minutes; one that waits for another node never ends.
   private static let timeLimit: RawDuration = 600_000_000_000
-  /// A result with a longer log is not stored.
+  /// The most bytes of log with which a result is still stored in the cache on disk.
   private static let mostLogBytes: Int = 16 << 20
 
   let recipe: Recipe
   package private(set) var host: (any ServerHost)?
   package private(set) var lastLines: [String] = []
-  /// Of the command's output and its end.
+  /// A checksum of the setup command's output and of how it ended.
   package var checksum: UInt64 { digest.value }
   private var digest: Digest = Digest()
   package private(set) var refusedCalls: [String] = []
-  /// The lines of its assertions; the last may lack its line break.
+  /// The lines that the setup command has written to its file of assertions; the last may lack its line break.
   package private(set) var assertions: [String] = []
   /// What went wrong, as the rest of a sentence about the command.
   package private(set) var complaint: String?
   private var spinningPlace: String?
   package private(set) var end: ProgramFailure?
 
-  /// Sees the lines of the command, at a time of its clock, unless this process has the result already.
+  /// A function that gets the setup command's log lines and their time, unless this process has the result already.
   package typealias Watcher = ([String], RawInstant) -> Void
 
   package static func cached(_ recipe: Recipe, instruments: Instruments, watcher: Watcher)

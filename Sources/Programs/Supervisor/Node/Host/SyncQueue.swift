@@ -1,13 +1,13 @@
 #if os(Linux)
-/// The fsyncs of a node that wait for its device.
+/// The fsyncs of a node that wait for its simulated storage device.
 struct SyncQueue {
   /// An fsync under way.
   final class Sync {
     fileprivate let number: Int
     fileprivate let finish: () -> Int32
-    /// Its errno, once it has ended.
+    /// The sync's errno, or zero for success; nil until it has ended.
     fileprivate(set) var error: Int32?
-    /// Is given that, if no thread waits for it.
+    /// A function that gets the sync's errno when it ends, for asynchronous I/O, where no thread waits.
     var notify: ((Int32) -> Void)?
 
     fileprivate init(number: Int, finish: @escaping () -> Int32) {
@@ -22,13 +22,13 @@ struct SyncQueue {
     }
   }
 
-  /// How many have needed the device.
+  /// How many syncs have needed the device so far, which is also the number of the latest.
   private(set) var count: Int = 0
   private var waiting: [Sync] = []
 
   var isBusy: Bool { !waiting.isEmpty }
 
-  /// One that does not need the device has ended when this returns.
+  /// Begins a sync that `finish` completes; one that does not need the device has ended when this returns.
   mutating func begin(needsDevice: Bool, finish: @escaping () -> Int32) -> Sync {
     if needsDevice { count += 1 }
     let sync: Sync = Sync(number: count, finish: finish)

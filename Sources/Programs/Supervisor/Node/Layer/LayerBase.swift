@@ -4,33 +4,37 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// What lies between the machine's files and the layer of every node; a process makes it once.
+/// The lower overlay layers that lie between the machine's files and every node's writable layer; a process makes them
+/// once.
 ///
-/// Only our own user is mapped into a namespace, and an overlay can change nothing that belongs to another. So the
-/// folders that servers write to get twins that are ours. `/etc` is copied whole, because a container has mounts in
-/// it, over which no overlay can be made.
+/// Only Orrery's own user is mapped into a namespace, and an overlay can change nothing that belongs to another. So the
+/// folders that servers write to get twins: empty copies that this user owns. `/etc` is copied whole, because a
+/// container has mounts in it, over which no overlay can be made.
 final class LayerBase: @unchecked Sendable {
   static let shared: Result<LayerBase, ProgramFailure> = Result { () throws(ProgramFailure) in
     try LayerBase()
   }
 
-  /// The trees whose folders get twins, each with the number of levels.
+  /// The trees whose folders get writable twins, each with the depth to which they do.
   private static let trees: [(path: String, levels: Int)] = [
     ("/var", 3), ("/opt", 2), ("/srv", 2), ("/usr/local", 2),
   ]
-  /// The same below `/var/log`, and below a folder of a service.
+  /// The depth to which folders get writable twins below `/var/log`, and below a folder of a system service.
   private static let mostLevels: Int = 6
   private static let largestSetting: Int = 16 << 20
 
-  /// Its tmpfs covers `/sys`, which no node sees: a mount in any other folder would keep an overlay from that.
+  /// The namespace whose tmpfs holds these layers.
+  ///
+  /// It is mounted on `/sys`, which no node sees, since a mount in any other folder would prevent an overlay of that
+  /// folder.
   let space: MountSpace
   /// Whether this machine makes overlays in a user namespace at all.
   private(set) var hasOverlays: Bool = false
-  /// The files and folders in `/etc` that we may not read.
+  /// The files and folders in `/etc` that Orrery's user may not read.
   private(set) var closedSettings: [String] = []
   /// The paths at which nothing of the machine shows through.
   private var hidden: [String] = []
-  /// The folders over which an overlay has failed; each try writes to the kernel's log.
+  /// The folders over which an overlay has failed, and is not tried again, since each try writes to the kernel's log.
   let unfit: Mutex<Set<String>> = Mutex([])
 
   private let knownLayers: Mutex<[String: [String]]> = Mutex([:])
@@ -53,12 +57,13 @@ final class LayerBase: @unchecked Sendable {
     }
   }
 
-  /// The options of an overlay; with `xino`, each mount would write a line to the kernel's log.
+  /// The mount options of an overlay; `xino` is off, since with it each mount would write a line to the kernel's log.
   static func options(lower: [String], upper: String, work: String) -> String {
     "userxattr,xino=off,lowerdir=\(lower.joined(separator: ":")),upperdir=\(upper),workdir=\(work)"
   }
 
-  /// The folders that make up one of the machine, from the top down, by their paths in the namespace.
+  /// The lower layers for an overlay of one of the machine's folders, from the top down, by their paths in the
+  /// namespace.
   func layers(of path: String) -> [String] {
     if let known = knownLayers.withLock({ $0[path] }) { return known }
     let own: [String] = ["shown", "hidden"].map { "\(space.inside)/\($0)\(path)" }
@@ -68,7 +73,7 @@ final class LayerBase: @unchecked Sendable {
     return all
   }
 
-  /// Whether one of those was empty when this process first looked.
+  /// Whether a lower layer's folder was empty when this process first looked.
   func isEmpty(_ layer: String) -> Bool {
     if let known = emptiness.withLock({ $0[layer] }) { return known }
     let names: [String]? = try? FileManager.default.contentsOfDirectory(atPath: reaching(layer))
@@ -82,14 +87,14 @@ final class LayerBase: @unchecked Sendable {
       && FileTree.status(of: path) != nil
   }
 
-  /// What a path of the namespace is for this process.
+  /// The path by which this process reaches a path of the namespace.
   func reaching(_ path: String) -> String {
     path.isPath(within: space.inside) ? space.outside + path.dropFirst(space.inside.count) : path
   }
 
   private func shown(_ path: String) -> String { "\(space.outside)/shown\(path)" }
 
-  /// Makes a whiteout, below which an overlay does not look.
+  /// Hides a path of the machine from all nodes by a whiteout, below which an overlay does not look.
   private func hide(_ path: String) {
     for folder in FileTree.ancestors(of: path) {
       FileTree.makeFolder("\(space.outside)/hidden\(folder)")
@@ -98,7 +103,8 @@ final class LayerBase: @unchecked Sendable {
     hidden.append(path)
   }
 
-  /// Files keep their times, as all installed ones do; one that we may not read stays closed.
+  /// Copies a file or tree of `/etc` into the shared layer, keeping its times; a file that Orrery may not read stays
+  /// unreadable.
   private func copySettings(at path: String) {
     guard let status = FileTree.status(of: path == "/etc" ? "/etc/" : path) else { return }
     if let link = FileTree.link(at: path), !status.isDirectory {
@@ -120,7 +126,9 @@ final class LayerBase: @unchecked Sendable {
     }
   }
 
-  /// Logs and the folders that a node could not enter begin empty, and a service's own data is left out.
+  /// Creates a writable twin of a folder of the machine, and of its subfolders down to some levels.
+  ///
+  /// Logs and folders that a node could not enter begin empty, and a service's private data is hidden.
   private func makeTwin(of path: String, with status: stat, levels: Int) {
     guard status.isDirectory else { return }
     FileTree.makeFolder(shown(path), like: status)

@@ -3,15 +3,18 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// The data that a container keeps outside of its volumes, which disk faults reach as they do under Docker.
+/// A simulated disk for the data that a container keeps outside its volumes, so that disk faults reach it as under
+/// Docker.
 ///
-/// A file joins it when it is opened for writing and looks like data, or when it is synced.
+/// A file joins the disk when it is opened for writing and looks like data, or when it is synced.
 final class LayerDisk {
-  /// Where removed files wait for a power loss: in the overlay, but below a mount of the node.
+  /// The folder in which removed files are kept until no power loss can bring them back.
+  ///
+  /// It lies in the overlay, but below a mount, so the node does not see it.
   static let aside: String = "/proc/aside"
 
   let disk: NodeDisk
-  /// The folders in which a file has been synced, so that all in them is data.
+  /// The folders in which a file has been synced, so that all files in them count as data.
   private var dataFolders: [String] = []
 
   init(of layer: NodeLayer, beside own: NodeDisk, isExt4: Bool) {
@@ -21,7 +24,7 @@ final class LayerDisk {
       isExt4: isExt4, counter: own.counter, firstNumber: 1 << 31, upper: layer.files)
   }
 
-  /// Whether a change of a path in the layer is journaled.
+  /// Whether a path in the container's overlay holds data, so that this disk journals its changes.
   func covers(_ path: String) -> Bool {
     dataFolders.contains(where: path.isPath) || StrayData(at: path, isSynced: false) != nil
       || FileTree.status(of: disk.real(path)).flatMap { disk[$0] } != nil

@@ -5,11 +5,12 @@ import OrreryPlatform
 /// A user and a mount namespace that last without a process, with a tmpfs that this process can reach too.
 final class MountSpace: @unchecked Sendable {
   let handles: orrery_space
-  /// Where the tmpfs is in the namespace.
+  /// The path of the tmpfs within the namespace.
   let inside: String
   private let descriptors: [Descriptor]
 
-  /// `user` is our user and group ID in it.
+  /// Creates the namespaces, within `outer` if given, with a tmpfs at a path; Orrery has the user and group ID `user`
+  /// there.
   init(in outer: MountSpace?, as user: uid_t, at path: String, options: String)
     throws(ProgramFailure)
   {
@@ -27,13 +28,13 @@ final class MountSpace: @unchecked Sendable {
     (handles, inside, descriptors) = (made, path, opened)
   }
 
-  /// The ID that a space must have been made with to hold others.
+  /// The user ID with which a namespace must have been made in order to hold nested ones.
   static let outerUser: uid_t = 1_000
 
-  /// Where the tmpfs is for this process.
+  /// The path by which this process reaches the namespace's tmpfs.
   var outside: String { "/proc/self/fd/\(handles.folder)" }
 
-  /// Returns 0 or an errno; the paths are those of the namespace.
+  /// Makes a mount in the namespace, whose paths the arguments are; returns zero or an errno.
   func mount(_ source: String, at target: String, as kind: orrery_mount_kind) -> Int32 {
     source.withCString { source in
       target.withCString { target in

@@ -5,30 +5,30 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// The root directory of one node through all its lives: the machine's files, with a writable layer over them.
+/// The root directory of one node through all its restarts: the machine's files, with a writable layer over them.
 ///
 /// The layer is a tmpfs, which limits its size and works on any temporary folder. Its folder `files` has each change
 /// under the path that the node sees: it is the root, and each folder in it is the top of an overlay.
 final class NodeLayer {
   static let mebibytes: Int = 512
-  /// Where the root is in the namespace.
+  /// The path of the node's root directory within the mount namespace.
   static let root: String = mountPoint + "/root"
 
-  /// A second way to a workspace in `/tmp`, which stays open when the node's own `/tmp` is mounted.
+  /// A second mount of a workspace that lies in `/tmp`, which stays reachable when the node's own `/tmp` covers that.
   static let workspace: String = mountPoint + "/workspace"
 
   private static let mountPoint: String = "/sys/node"
-  /// With a mount in one of these, each of its entries gets an overlay of its own.
+  /// The folders whose entries each get an overlay of their own if a mount in the folder prevents one for the whole.
   private static let divisible: [String] = [
     "/home", "/opt", "/srv", "/usr", "/var", "/var/lib", "/var/log",
   ]
 
   let space: MountSpace
   private let base: LayerBase
-  /// What lies below it in place of the machine.
+  /// The container image that lies below the layer in place of the machine's files, if any.
   private let image: RootFolder?
   private(set) var isMounted: Bool = false
-  /// What it has made in place of the machine's entries.
+  /// The paths of the folders and links that the layer has created to stand for entries of the machine.
   private var standIns: [String] = []
   private var overlayCount: Int = 0
   private var workspace: String?
@@ -41,7 +41,7 @@ final class NodeLayer {
     for name in ["files", "root", "work"] { FileTree.makeFolder("\(space.outside)/\(name)") }
   }
 
-  /// Where its changes lie for this process.
+  /// The path by which this process reaches the folder with the node's changes.
   var files: String { space.outside + "/files" }
 
   /// Whether a write may have failed for want of room.
@@ -51,7 +51,7 @@ final class NodeLayer {
       && (status.f_bavail < 256 || status.f_favail == 0)
   }
 
-  /// Makes the folders above a path; returns where the path lies for this process.
+  /// Creates the folders above a path in the layer, and returns the path by which this process reaches it.
   ///
   /// It is nil if a link is in the way, which could lead to the machine's own files.
   func prepare(_ path: String) -> String? {
@@ -59,7 +59,7 @@ final class NodeLayer {
     return FileTree.ancestors(of: path).allSatisfy(makeFolder) ? files + path : nil
   }
 
-  /// Whether the node has its own version of a path without links.
+  /// Whether the node has its own version of a resolved path in its layer.
   func has(_ path: String) -> Bool {
     var status: stat = stat()
     return fstatat(
@@ -73,10 +73,11 @@ final class NodeLayer {
     FileTree.write(text, to: real)
   }
 
-  /// Where a file of `/etc` lies for this process; nil before that folder is known to be no link.
+  /// The path by which this process reaches a file of the node's `/etc`; nil before mounting has checked that `/etc` is
+  /// no link.
   func path(ofSetting name: String) -> String? { isMounted ? "\(files)/etc/\(name)" : nil }
 
-  /// False if something else has the name.
+  /// Creates a folder in the layer like the one that it covers; returns false if something else has the name.
   private func makeFolder(_ path: String) -> Bool {
     if let known = FileTree.status(of: files + path) { return known.isDirectory }
     let original: stat? = (image.map { $0.status(of: path) } ?? FileTree.status(of: path)).flatMap {
@@ -86,7 +87,7 @@ final class NodeLayer {
     return FileTree.makeFolder(files + path, like: original)
   }
 
-  /// Puts the root together, with empty folders at some paths.
+  /// Mounts the node's root from the overlays, with empty folders at some paths.
   func mount(withFolders folders: [String], in layout: NodeLayout) throws(ProgramFailure) {
     workspace = layout.workspace
     for path in folders + [workspace].compactMap(\.self)
@@ -136,7 +137,8 @@ final class NodeLayer {
     }
   }
 
-  /// Without an overlay a folder is read-only; if the layer has something in it, each of its entries is.
+  /// Shows a folder of the machine in the node's root: by an overlay if possible, otherwise entry by entry or
+  /// read-only.
   private func showFolder(_ path: String) throws(ProgramFailure) {
     let layers: [String] = base.layers(of: path)
     guard let bottom = layers.last else { return }
@@ -172,7 +174,7 @@ final class NodeLayer {
     guard code == 0 else { throw .notStarted(call: "mount", code: code) }
   }
 
-  /// Takes over all changes of another layer, its removals too.
+  /// Copies all changes of another node's layer into this one, including its removals.
   func copy(_ other: NodeLayer) -> Bool {
     precondition(!isMounted, "nothing may change below an overlay")
     let entries: [(path: String, status: stat)] = FileTree.entries(of: other.files)
@@ -186,7 +188,7 @@ final class NodeLayer {
     return true
   }
 
-  /// The regular files that it holds, each with the path that the node sees and its path for this process.
+  /// The regular files that the node has written in its layer, each with the node's path and the path for this process.
   var contents: [(path: String, real: String)] {
     FileTree.entries(of: files).filter { $1.isRegular && OwnerMark(of: $1) == nil }
       .map { ("/" + $0.path, "\(files)/\($0.path)") }.filter {

@@ -1,13 +1,13 @@
 import OrreryLinux
 import OrreryTCP
 
-/// What a node has besides its directory; all paths are absolute.
+/// The folders, mounts and image that a node has besides its working directory; all paths are absolute.
 package struct NodeLayout: Hashable, Sendable {
-  /// A file or folder of the scenario's folder, and where the node finds its copy.
+  /// A file or folder that is copied from the scenario's folder, and the path at which the node finds the copy.
   package struct Placement: Hashable, Sendable {
     package let path: String
     package let source: String
-    /// What the file holds, if it has no source.
+    /// The text of the file, if that is given inline and not copied from a source.
     package var content: String?
 
     package init(path: String, source: String, content: String? = nil) {
@@ -19,7 +19,7 @@ package struct NodeLayout: Hashable, Sendable {
     }
   }
 
-  /// Where a node has a volume that others may have too.
+  /// A volume that several nodes may share, and the path at which this node mounts it.
   package struct Mount: Hashable, Sendable {
     package let volume: String
     package var path: String
@@ -27,7 +27,7 @@ package struct NodeLayout: Hashable, Sendable {
     package init(of volume: String, at path: String) { (self.volume, self.path) = (volume, path) }
   }
 
-  /// A port of its loopback interface that leads to another node, as one that Docker has published.
+  /// A port of the node's loopback interface that leads to another node, like one that Docker has published.
   package struct Forward: Hashable, Sendable {
     let port: UInt16
     let target: Endpoint
@@ -37,43 +37,44 @@ package struct NodeLayout: Hashable, Sendable {
     }
   }
 
-  /// The folders of the root in which a node sees nothing of the machine's.
+  /// The top-level folders in which a node sees nothing of the machine's.
   static let ownNames: [String] = [
     "proc", "sys", "dev", "tmp", "run", "node", "scenario", "orrery", "lost+found",
   ]
-  /// Those of them that are empty at each start.
+  /// The folders that have a fresh tmpfs at each start of a node's program.
   static let temporaryFolders: [String] = ["/tmp", "/run", "/dev/shm"]
-  /// An empty disk in place of one of these would leave nothing to run.
+  /// The folders that cannot be put on the simulated disk, which starts empty and would leave nothing to run.
   private static let systemFolders: [String] = [
     "/", "/bin", "/etc", "/lib", "/lib64", "/sbin", "/usr", "/usr/bin", "/usr/lib", "/var",
   ]
 
-  /// The folders that are on its disk.
+  /// The folders that are on the node's simulated disk, besides its working directory.
   package var disk: [String] = []
-  /// Each covers a folder of the disk, which has what the node puts into the volume at first.
+  /// The shared volumes that the node mounts; each covers a folder of its disk, whose first contents go into the
+  /// volume.
   package var shared: [Mount] = []
-  /// The volumes of a container that lie in shared ones, and are its own.
+  /// The volumes of a container that lie within shared volumes, but are its own.
   var unshared: [String] = []
-  /// The volumes that it serves by NFS.
+  /// The volumes that the node serves by NFS.
   package var exports: [VolumeExport] = []
   /// The folders with a tmpfs, besides `temporaryFolders`.
   package var temporary: [String] = []
   package var readOnly: [String] = []
   package var placements: [Placement] = []
-  /// Those of Orrery's folders in which a container has files of its own.
+  /// The folders that Orrery normally provides, such as `/node`, but leaves to a container that has files there.
   var yielded: [String] = []
   package var settings: NodeOptions = NodeOptions()
-  /// The reference of the image that it sees in place of the machine, and its working directory in that.
+  /// The reference of the container image that the node sees in place of the machine's files.
   package var image: String?
   package var directory: String?
-  /// A folder of the machine, without links, in which its program starts; it is writable wherever it lies.
+  /// A folder of the machine, with links resolved, in which the node's program starts; it is writable wherever it lies.
   package var workspace: String?
   package var hostname: String?
   package var forwards: [Forward] = []
 
   package init() {}
 
-  /// The user's files that it finds where Compose puts secrets.
+  /// The real paths of the user's files that are copied to where Compose puts secrets.
   package var secretSources: [String] {
     let folders: [String] = [NodePaths.secrets, "/var" + NodePaths.secrets]
     return placements.filter { $0.content == nil && folders.contains(where: $0.path.isPath) }
@@ -99,7 +100,7 @@ package struct NodeLayout: Hashable, Sendable {
     return Self.isOwn(path) && !isInTemporary ? "is made by Orrery" : nil
   }
 
-  /// Why nothing can be copied to a path, in the same form.
+  /// Why nothing can be copied to a path of the node, as words that follow the path; nil if something can.
   package func objection(toPlacing path: String) -> String? {
     let paths: [String] = placements.map(\.path)
     if let other = paths.first(where: { path.isPath(within: $0) || $0.isPath(within: path) }) {
@@ -125,7 +126,7 @@ package struct NodeLayout: Hashable, Sendable {
 
   func isInWorkspace(_ path: String) -> Bool { workspace.map(path.isPath) == true }
 
-  /// Whether a path without links is in the node's layer.
+  /// Whether a resolved path lies in the node's writable overlay, and so not on its disk or in a tmpfs.
   func isInLayer(_ path: String) -> Bool {
     // A container keeps these two through a restart.
     let isKept: Bool =
@@ -135,9 +136,10 @@ package struct NodeLayout: Hashable, Sendable {
       && !disk.contains(where: path.isPath) && !temporary.contains(where: path.isPath)
   }
 
-  /// What the disk calls a path without links: relative in the node's directory, and as it is in another folder.
+  /// The name that a resolved path has on the node's disk: relative within its working directory, and absolute in
+  /// another folder.
   ///
-  /// It is nil for the folders themselves, and for all outside of them.
+  /// It is nil for the disk's top folders themselves, and for paths outside them.
   func name(onDisk path: String) -> String? {
     let prefix: String = NodePaths.directory + "/"
     if temporary.contains(where: { path.isPath(within: $0) && !hasDisk(at: path, below: $0) }) {
@@ -153,13 +155,13 @@ package struct NodeLayout: Hashable, Sendable {
     disk.contains { path.isPath(within: $0) && $0.isPath(within: folder) }
   }
 
-  /// Whether `/node` is the node's directory.
+  /// Whether `/node` is the node's directory on its simulated disk; false if a container has its own files there.
   var hasDirectory: Bool { !yielded.contains(NodePaths.directory) }
 
-  /// The paths at which its own disk is mounted.
+  /// The paths at which the node's own simulated disk is mounted.
   var diskFolders: [String] { (hasDirectory ? [NodePaths.directory] : []) + disk }
 
-  /// The shared volume in which a path without links lies.
+  /// The mount of a shared volume in which a resolved path lies, if any.
   func mount(of path: String) -> Mount? {
     let inner: Mount? = shared.filter { path.isPath(within: $0.path) }
       .max { $0.path.utf8.count < $1.path.utf8.count }

@@ -1,9 +1,9 @@
 /// What a role says about the machine or the container of its nodes.
 package struct NodeOptions: Hashable, Sendable {
-  /// Nil for that of the scenario; the memory is in MiB.
+  /// The node's memory limit in MiB; nil for that of the scenario.
   package var memory: Int?
   package var processors: Int?
-  /// `RLIMIT_NOFILE`.
+  /// The node's limit on open descriptors, `RLIMIT_NOFILE`; nil for the default.
   package var descriptors: Int?
   /// Whether a container has an init before its main process, which is then not process 1.
   package var hasInit: Bool = false
@@ -11,7 +11,7 @@ package struct NodeOptions: Hashable, Sendable {
   package var keepsInputOpen: Bool = false
   /// Further lines of `/etc/hosts`.
   package var extraHosts: [String] = []
-  /// The place of the node whose address and loopback it shares.
+  /// The index of the node whose address and loopback interface this one shares, if any.
   package var networkOwner: Int?
 }
 

@@ -9,11 +9,12 @@ enum NodeSettings {
     "hosts", "host.conf", "hostname", "resolv.conf", "nsswitch.conf", "passwd", "group",
   ].map { "/etc/" + $0 }
 
-  /// The fields of the machine's system users and groups, which configurations name; its people are left out.
+  /// The fields of the machine's system users in `/etc/passwd`, which configurations may name; human users are left
+  /// out.
   private static let systemUsers: [[Substring]] = systemEntries(of: "/etc/passwd", fields: 7)
   private static let systemGroups: [[Substring]] = systemEntries(of: "/etc/group", fields: 4)
 
-  /// The text for each of `paths`; a container gets only those about its names.
+  /// The contents of each of `paths` for a node; a container gets only the first four, which are about host names.
   static func texts(of host: Host) -> [String] {
     let own: [(name: String, number: uid_t)] =
       [("root", 0)] + (host.user == 0 ? [] : [(host.userName, host.user)])

@@ -3,17 +3,18 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// The symbolic links that lead out of a scenario's folder, which a node sees in another place than the machine.
+/// The symbolic links that lead out of a scenario's folder, which need care since a node sees that folder at another
+/// path.
 struct OutwardLinks: Sendable {
-  /// A process searches each folder once.
+  /// The links of each folder that has been searched, so that a process searches it only once.
   private static let known: Mutex<[String: OutwardLinks]> = Mutex([:])
-  /// The folder may be a whole home; the entries near its top come first.
+  /// The most entries that are searched, nearest to the top first, since the folder may be a whole home directory.
   private static let mostEntries: Int = 10_000
   private static let skipped: [String] = [".git", ".build", ".orrery"]
 
-  /// The relative ones, by their paths in the folder, each with the absolute path that it stands for.
+  /// The relative links that lead out, by their paths in the folder, each with the absolute path that it stands for.
   private(set) var relative: [(path: String, target: String)] = []
-  /// The entries of the machine's temporary folders through which any of them leads.
+  /// The entries of the machine's temporary folders, such as `/tmp/venv`, through which any of the links leads.
   private(set) var temporary: Set<String> = []
 
   static func of(_ folder: String) -> OutwardLinks {
@@ -24,7 +25,8 @@ struct OutwardLinks: Sendable {
     }
   }
 
-  /// The entries of the temporary folders into which the links on a path lead; a node has other such folders.
+  /// The entries of the machine's temporary folders into which the links along a path lead; a node would not see those
+  /// otherwise.
   static func temporaryEntries(behind path: String) -> [String] {
     let (links, end) = MachineLinks.walk(path)
     return links.isEmpty ? [] : (links + [end]).compactMap(temporaryEntry)
@@ -36,7 +38,7 @@ struct OutwardLinks: Sendable {
     }
   }
 
-  /// A folder to which a link leads is searched too, since its links may lead on.
+  /// Searches a folder for links that lead out, and also the folders to which they lead, whose links may lead on.
   private init(in root: String) {
     var (folders, next, count): ([String], Int, Int) = ([root], 0, 0)
     while next < folders.count, count < Self.mostEntries {
@@ -54,7 +56,8 @@ struct OutwardLinks: Sendable {
     }
   }
 
-  /// Returns where a link ends, if it leads out.
+  /// Records the symbolic link at a path if it leads out of `root`, and returns its final target if that is to be
+  /// searched too.
   private mutating func note(linkAt path: String, in root: String) -> String? {
     guard let text = FileTree.link(at: path) else { return nil }
     var target: String = text

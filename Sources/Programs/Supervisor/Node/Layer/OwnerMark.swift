@@ -1,10 +1,11 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// Whom a program sees as the owner of a folder that stands in for one of the machine.
+/// A marker on a folder that stands in for one of the machine, which says whether programs see root or the node as its
+/// owner.
 ///
-/// All of them really belong to us. The mark is a time of change, which a program never sees of a folder: it shows
-/// through an overlay, and goes at the first change.
+/// All such folders really belong to Orrery's user. The marker is a special mtime, which a program never sees of a
+/// folder: it shows through an overlay, and goes at the first change.
 enum OwnerMark: Int {
   case machine = 1
   case node = 2
@@ -23,7 +24,7 @@ enum OwnerMark: Int {
 }
 
 extension stat {
-  /// Whether it belongs to a system user such as `mysql`, other than root and us.
+  /// Whether the file belongs to a system user such as `mysql`, other than root and Orrery's own user.
   var isOfService: Bool { (1..<1_000).contains(st_uid) && st_uid != geteuid() }
 }
 #endif

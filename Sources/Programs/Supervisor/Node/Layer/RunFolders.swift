@@ -4,7 +4,7 @@ import OrreryPlatform
 
 /// The folders in `/run` that systemd or an init script would make for the installed packages.
 enum RunFolders {
-  /// Sorted, so that each comes before those in it.
+  /// The paths of the folders to create in `/run`, sorted so that each comes before those in it.
   static let all: [String] = {
     let declared: [Substring] =
       lines(inFilesOf: "tmpfiles.d", ending: ".conf").flatMap(folders(ofRule:))
@@ -18,7 +18,7 @@ enum RunFolders {
       .sorted()
   }()
 
-  /// Programs take these for a sign that systemd runs.
+  /// The folders of `/run` that are left out, since programs take them for a sign that systemd runs.
   private static let ofSystemd: [String] = ["/run/systemd", "/run/user", "/run/dbus", "/run/log"]
 
   private static func lines(inFilesOf name: String, ending suffix: String) -> [Substring] {
@@ -30,19 +30,20 @@ enum RunFolders {
     }
   }
 
-  /// A line of tmpfiles.d(5), such as `d /run/mysqld 0755 mysql root -`.
+  /// The folder that a line of tmpfiles.d(5) creates, such as `d /run/mysqld 0755 mysql root -`.
   private static func folders(ofRule line: Substring) -> [Substring] {
     guard line.hasPrefix("d") || line.hasPrefix("D") else { return [] }
     return Array(line.split(whereSeparator: \.isWhitespace).dropFirst().prefix(1))
   }
 
-  /// A line of a script, such as `mkdir -p /var/run/slapd`.
+  /// The words of an init script's line that may name folders, if it is a command such as `mkdir -p /var/run/slapd`.
   private static func folders(ofCommand line: Substring) -> [Substring] {
     let words: [Substring] = line.split(whereSeparator: \.isWhitespace)
     return words.first == "mkdir" ? words : []
   }
 
-  /// A line of a unit: `RuntimeDirectory=redis`, or a command that makes a folder before the start.
+  /// The folders that a line of a systemd unit may create: by `RuntimeDirectory=redis`, or by a command before the
+  /// start.
   private static func folders(ofSetting line: Substring) -> [Substring] {
     let key: String = "RuntimeDirectory="
     if line.hasPrefix(key) {

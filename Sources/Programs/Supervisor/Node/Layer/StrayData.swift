@@ -1,20 +1,20 @@
 import OrreryLinux
 
-/// A file in a node's layer that may hold data, which no disk fault reaches there.
+/// A file that a node has written outside its simulated disk and that may hold data, which no disk fault then reaches.
 struct StrayData {
-  /// What servers write here without a sync is seldom data.
+  /// The folders in which a file that a server writes without a sync is seldom data.
   private static let otherFolders: [String] = [
     "/etc", "/var/log", "/var/cache", "/var/tmp", "/tmp",
   ]
   private static let otherParts: [Substring] = [".cache", "__pycache__"]
-  /// Here a folder named `log` may well hold a write-ahead log.
+  /// The folders below which a subfolder named `log` may well hold a write-ahead log, and so counts as data.
   private static let dataFolders: [String] = ["/var/lib", "/srv", "/data"]
   private static let otherEndings: [String] = [".pid", ".lock"]
 
   let path: String
   let isSynced: Bool
 
-  /// Nil for a file that was only opened for writing, and looks like a log, a setting or a cache.
+  /// Classifies a written file; nil if it was not synced and looks like a log, a setting or a cache.
   init?(at path: String, isSynced: Bool) {
     let parts: ArraySlice<Substring> = path.split(separator: "/").dropLast()
     let isLog: Bool =
@@ -32,13 +32,13 @@ struct StrayData {
     (self.path, self.isSynced) = (path, isSynced)
   }
 
-  /// The folder that belongs on the disk: that of a package below `/var`, or else the file's own.
+  /// The folder that the user should put on the simulated disk: that of a package below `/var`, or else the file's own.
   private var folder: String {
     let parts: ArraySlice<Substring> = path.split(separator: "/").dropLast()
     return "/" + (parts.first == "var" ? parts.prefix(3) : parts).joined(separator: "/")
   }
 
-  /// What happened and what to do, as the rest of a sentence about the node.
+  /// The warning about this file and how to fix it, as words that follow the node's name.
   var doubt: String {
     let cure: String =
       NodeLayout().objection(toDisk: folder) == nil

@@ -1,6 +1,8 @@
 #if os(Linux)
 extension MockAuthority {
-  /// Of the commands of OpenSSL 3.0, only `ca` takes exact dates.
+  /// The Python script that creates the CA and the mocks' certificates.
+  ///
+  /// It signs with `openssl ca`, the only command of OpenSSL 3.0 that takes exact dates.
   static let source: String = #"""
     import select, socket, ssl, struct, sys, time
     terminator_modules = list(sys.modules.items())
@@ -100,7 +102,7 @@ extension MockAuthority {
 }
 #else
 extension MockAuthority {
-  /// No node runs here.
+  /// An empty script, since no node runs on this operating system.
   static let source: String = ""
 }
 #endif

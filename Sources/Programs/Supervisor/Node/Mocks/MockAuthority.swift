@@ -1,17 +1,18 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The CA and the certificates of a scenario's mocks, and the Python that runs their terminators.
+/// The certificate authority and TLS certificates of a scenario's mock services, and the Python that terminates their
+/// TLS.
 ///
 /// They are made like the result of a setup command, supervised and with one seed, so every process has the same.
 package final class MockAuthority: Sendable {
   private static let all: ProcessCache<[MockPlan], MockAuthority> = ProcessCache()
 
   private let result: SetupResult?
-  /// Why there are no certificates, as a clause.
+  /// Why the certificates could not be made, as a clause; nil if they were.
   package let complaint: String?
 
-  /// Nil without mocks.
+  /// Returns the cached or newly made authority for a plan's mocks; nil if it has none.
   package static func of(_ plan: HostPlan) -> MockAuthority? {
     plan.mocks.isEmpty ? nil : all.value(for: plan.mocks) { MockAuthority(making: plan) }
   }
@@ -43,7 +44,7 @@ package final class MockAuthority: Sendable {
     }
   }
 
-  /// The real folder with what the script has written.
+  /// The real folder with the certificates and keys that the script has written; nil if it has failed.
   var folder: String? {
     #if os(Linux)
     if complaint == nil, let host = result?.host as? Host { return host.annex + "/out" }

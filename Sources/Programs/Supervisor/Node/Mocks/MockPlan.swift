@@ -1,6 +1,6 @@
-/// A role that stands for an outside service.
+/// A role that mocks an outside service, with what its TLS certificate needs.
 package struct MockPlan: Hashable, Sendable {
-  /// The host names in its certificate.
+  /// The host names in the mock's certificate.
   let names: [String]
   let nodes: [Int]
   let notBefore: CalendarTime
@@ -17,8 +17,8 @@ package struct MockPlan: Hashable, Sendable {
 }
 
 extension NodePaths {
-  /// The CA of a scenario with mocks, and on a mock's node its key.
+  /// The folder in which a node finds the CA of a scenario's mocks, and a mock's node also its own certificate and key.
   package static let certificates: String = "/orrery/tls"
-  /// A copy of the machine's Python, for the terminator of a mock that runs in an image.
+  /// The path of a copy of the machine's Python, which terminates TLS for a mock that runs in an image.
   static let python: String = "/orrery/python"
 }

@@ -7,12 +7,12 @@ import OrreryPlatform
 ///
 /// Variables alone would miss the bundles that libraries bring along, and workers that clear their environment.
 final class NodeTrust {
-  /// For the runtimes whose CAs are compiled in.
+  /// The environment entries that name the mocks' CA for the runtimes whose CAs are compiled in, such as Node.js.
   static let variables: [String] = ["NODE_EXTRA_CA_CERTS", "DENO_CERT"].map {
     "\($0)=\(NodePaths.certificates)/ca.pem"
   }
 
-  /// These are there even if the image has no bundle.
+  /// The system's CA bundles, which programs find even if the image has none.
   private static let systemBundles: [String] = [
     "/etc/ssl/certs/ca-certificates.crt", "/usr/lib/ssl/cert.pem",
   ]
@@ -20,23 +20,24 @@ final class NodeTrust {
     "ca-certificates.crt", "ca-bundle.crt", "ca-bundle.pem", "tls-ca-bundle.pem", "cacert.pem",
     "cacerts.pem", "cacerts.txt", "cert.pem", "roots.pem",
   ]
-  /// A smaller file with such a name has the user's own certificates, not the public CAs.
+  /// The sizes at which a file with a bundle's name is taken for the public CAs; a smaller one has the user's own
+  /// certificates.
   private static let bundleSizes: ClosedRange<Int> = 32_768...16_777_216
   private static let bundleVariables: [String] = [
     "SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "AWS_CA_BUNDLE", "NODE_EXTRA_CA_CERTS",
     "DENO_CERT",
   ]
 
-  /// Real folders, each with the path at which the node can read it.
+  /// The real folders that the node needs for the mocks, each with the path at which it is mounted.
   let mounts: [(source: String, target: String)]
-  /// It owns one of those.
+  /// The mocks' authority, which is kept alive because it owns one of the mounted folders.
   private let authority: MockAuthority
   private let folder: String
   private let certificate: [UInt8]
   /// The files that the variables of the node's program name as its trust store.
   private var namedBundles: [String] = []
 
-  /// Nil without mocks.
+  /// Copies the mocks' CA into a folder for a node; nil if the scenario has no mocks.
   init?(ofNode nodeIndex: Int, in plan: HostPlan, at folder: String) {
     guard let authority = MockAuthority.of(plan), let made = authority.folder else { return nil }
     (self.authority, self.folder) = (authority, folder)
@@ -57,7 +58,7 @@ final class NodeTrust {
       .map { String($0.drop { $0 != "=" }.dropFirst()) }
   }
 
-  /// The path of what a program reads in place of a file; nil unless that is a trust store.
+  /// The path of the file with the mocks' CA that a program gets in place of a trust store; nil for any other file.
   func substitute(for path: Location) -> String? {
     guard let text = path.text, !text.isEmpty, !text.isPath(within: NodePaths.certificates) else {
       return nil
@@ -81,7 +82,9 @@ final class NodeTrust {
     return extendedCopy(of: path, size: status.st_size)
   }
 
-  /// Written at each use and in place, since the node may change the original, or still have the copy open.
+  /// Copies a CA bundle with the mocks' CA appended, and returns the node's path for the copy.
+  ///
+  /// It is rewritten in place at each use, since the node may change the original, or still have the copy open.
   private func extendedCopy(of path: Location, size: Int) -> String? {
     guard let resolved = path.resolved, let handle = path.handle else { return nil }
     defer { withExtendedLifetime(handle) {} }
@@ -98,7 +101,9 @@ final class NodeTrust {
 }
 
 extension TracedThread {
-  /// Executes `open` with another path, which borrows the top of the stack: Go has no room below that.
+  /// Makes the thread's `open` use another path, which is written over the top of its stack for the call.
+  ///
+  /// Go has no room below the stack pointer.
   func opening(_ path: String, asArgument index: Int) -> Treatment {
     let (text, top): ([UInt8], Pointer<UInt8>) = (Array(path.utf8) + [0], Pointer(registers.stack))
     guard let kept = read(text.count, at: top), write(all: text, to: top) else { return .execute }

@@ -1,13 +1,14 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// The life of a fork of a snapshot: it makes one run, along the tape and then with restored programs.
+/// One run in a fork of a snapshot: it replays the recorded answers of the snapshot's `HostTape`, then goes on with
+/// restored programs.
 ///
 /// Real time decides only where it takes the next snapshot, which changes no run.
 final class Branch: TapeKeeper {
   /// The most snapshots that one run takes after that of its boot; each keeps a copy of every process alive.
   private static let mostDepth: Int = 12
-  /// It runs for so many times the cost of a snapshot before it takes one.
+  /// A branch runs for this many times the real cost of a snapshot before it takes one, which bounds the overhead.
   private static let spacing: Int = 5
   /// After an obstacle, the wait for the next try is this many times longer, since the obstacle probably lasts.
   private static let obstacleBackoff: Int = 4
@@ -18,7 +19,7 @@ final class Branch: TapeKeeper {
   private let request: Brancher.Request
   private let link: BranchLink
   private let began: ContinuousClock.Instant = .now
-  /// When the next snapshot is due; nil until the programs are restored.
+  /// The real time at which this branch takes its next snapshot; nil until the programs are restored.
   private var due: ContinuousClock.Instant?
 
   init(
@@ -29,7 +30,7 @@ final class Branch: TapeKeeper {
     tape = origin.tape
   }
 
-  /// Leaves the run to be made from the start.
+  /// Ends this fork's process, and tells its parent to make the run from the start instead.
   func giveUp(because reason: String) { end(with: .failed(SnapshotObstacle(reason))) }
 
   func run() {
@@ -59,7 +60,9 @@ final class Branch: TapeKeeper {
     due = .now + (.now - began + origin.cost) * Self.spacing
   }
 
-  /// Once it is a snapshot, a branch of its own makes the rest of the run.
+  /// Takes a snapshot here if one is due, and returns false if not.
+  ///
+  /// Otherwise it never returns: this process serves the snapshot, and a fork of it makes the rest of the run.
   func offerSnapshot(isOfBoot: Bool) -> Bool {
     guard case let start = ContinuousClock.now, let due, start >= due else { return false }
     guard let snapshot = try? Snapshot(of: origin.tape, after: origin) else {

@@ -7,20 +7,22 @@ final class BranchLink {
   enum Message: Codable {
     case request(Brancher.Request)
     case needsProcesses
-    /// Those of each node.
+    /// The real IDs of the new forks of each node's frozen processes.
     case processes([[pid_t]])
-    /// A branch that has become a snapshot stays for further requests.
+    /// The run's result; `stays` says that the branch has become a snapshot, and waits for further requests.
     case reply(Brancher.Reply, stays: Bool)
     case diverged(at: Int)
     case failed(SnapshotObstacle)
   }
 
   private let socket: Descriptor
-  /// Nil on the fork's side.
+  /// The process ID of the fork at the other end; nil on the fork's own side.
   private let child: pid_t?
 
   private init(_ socket: Descriptor, child: pid_t?) { (self.socket, self.child) = (socket, child) }
 
+  /// Forks Orrery, runs `work` in the child, and returns the parent's end of a link to it.
+  ///
   /// The work gets a new thread: Swift's locks remember the ID of each thread, which is wrong after `fork`.
   static func fork(_ work: @escaping (BranchLink) -> Void) throws(SnapshotObstacle) -> BranchLink {
     let (ours, theirs) = try SnapshotObstacle.need(try? Descriptor.socketPair(), "socketpair")
@@ -53,7 +55,7 @@ final class BranchLink {
     }
   }
 
-  /// The other threads of this process rest meanwhile.
+  /// Waits for the next message, during which the other threads of this process rest; a dead peer gives `failed`.
   func receive() -> Message {
     var body: [UInt8] = []
     Brancher.betweenForks {

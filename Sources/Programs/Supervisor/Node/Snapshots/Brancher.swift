@@ -1,6 +1,7 @@
 import CSupervisor
 
-/// Answers requests for runs of real servers, each from the latest snapshot that fits, or else from the start.
+/// Answers requests for runs of real servers, each by forking the latest snapshot that fits, or else by running from
+/// the start.
 ///
 /// It forks this process, so every other thread must do its work `betweenForks`.
 package final class Brancher {
@@ -21,7 +22,8 @@ package final class Brancher {
   }
 
   package enum Event {
-    /// `depth` is zero for the snapshot of the boot; `replay` is the time that the run took to get there.
+    /// A run was restored from a snapshot; `depth` is zero for that of the boot, and `replay` is the real time taken to
+    /// get there.
     case restored(depth: Int, replay: Duration, restore: Duration)
     case fellBack(reason: String)
   }
@@ -30,12 +32,12 @@ package final class Brancher {
   private let work: (String, RunContext) -> Reply
   let prepareBranch: () -> Void
   let report: (Event) -> Void
-  /// Snapshots outlast the pin of their run.
+  /// Keeps this thread on one processor for as long as there are snapshots, which outlast the run that has pinned it.
   private var pin: ProcessorPin?
 
-  /// `work` makes exactly one world in the context that it is given.
+  /// Creates a brancher; `work` answers a request by running exactly one simulation in the context that it is given.
   ///
-  /// In a branch it sees this process as it was when the snapshot was taken.
+  /// In a fork, it sees this process as it was when the snapshot was taken.
   package init(
     in context: RunContext, prepareBranch: @escaping () -> Void, report: @escaping (Event) -> Void,
     work: @escaping (String, RunContext) -> Reply
@@ -46,14 +48,15 @@ package final class Brancher {
     self.work = work
   }
 
-  /// Without a keeper the run is made from the start.
+  /// Answers a request in this process; without a keeper, which supplies a snapshot's tape, the run is made from the
+  /// start.
   func run(_ text: String, keeper: (any TapeKeeper)? = nil) -> Reply {
     var context: RunContext = context
     context.keeper = keeper
     return work(text, context)
   }
 
-  /// Does work that takes locks, which a fork would find taken for ever.
+  /// Runs work during which this process must not fork, because the fork would find the work's locks taken for ever.
   package static func betweenForks(_ work: () -> Void) {
     orrery_hold_forks()
     work()
@@ -61,10 +64,10 @@ package final class Brancher {
   }
 
   #if os(Linux)
-  /// Makes a run up to the end of its boot, and takes the snapshot there.
+  /// The keeper of a run that is made only up to the end of its boot, where it takes the first snapshot.
   private final class Boot: TapeKeeper {
     var tape: HostTape?
-    /// It is unusable if there is an obstacle too.
+    /// The snapshot taken at the end of the boot, which is unusable if `obstacle` is set too.
     var snapshot: Snapshot?
     var obstacle: SnapshotObstacle?
 
@@ -88,12 +91,16 @@ package final class Brancher {
 
   /// The snapshots at the ends of boots, the most promising first.
   private var boots: [Snapshot] = []
-  /// A failure wastes a boot, and a second branch saves one; at zero all runs begin at the start.
+  /// How many more failures of snapshots are tolerated; at zero, all runs begin at the start.
+  ///
+  /// A failure wastes a boot and takes one off, and a run from an existing snapshot saves a boot and adds one.
   private var credit: Int = 3
 
   deinit { keepBoots(0) }
 
-  /// `takesSnapshots` asks for more of them than the one of the boot, and `fromBoot` passes those over.
+  /// Answers a request for a run, and says whether it was made from a snapshot.
+  ///
+  /// `takesSnapshots` asks for more snapshots than that of the boot, and `fromBoot` ignores those later ones.
   package func answer(_ text: String, takesSnapshots: Bool, fromBoot: Bool = false) -> (
     text: String, isBranch: Bool
   ) {
@@ -123,7 +130,7 @@ package final class Brancher {
       text, from: boots.count - 1, for: boot.obstacle ?? SnapshotObstacle("a boot did not repeat"))
   }
 
-  /// Nil if the run has another boot.
+  /// Answers a request from the boot's snapshot at an index; nil if the requested run boots differently.
   private func answer(_ request: Request, fromBootAt index: Int) -> (text: String, isBranch: Bool)?
   {
     switch boots[index].answer(request, for: self) {

@@ -1,14 +1,14 @@
-/// Hosts, with all that a run has asked of them and what they answered.
+/// The nodes of a run, with a recording (the tape) of every call that the run has made on them and of its result.
 ///
-/// Hosts are deterministic. So any run that asks the same gets its answers from the tape, whatever its scenario,
-/// and at the tape's end the hosts are just as that run would have left them.
+/// Hosts are deterministic. So any run that asks the same gets its answers from the tape, whatever its scenario, and at
+/// the tape's end the hosts are just as that run would have left them.
 final class HostTape {
-  /// About 100 MB.
+  /// The most calls that a tape records, which take about 100 MB.
   private static let mostCalls: Int = 2_000_000
 
   let hosts: [any ServerHost]
   private(set) var calls: [(hash: Int, result: Any)] = []
-  /// False once the hosts have gone on without it.
+  /// Whether the tape has every call so far; false once the hosts have gone on without being recorded.
   var isComplete: Bool = true
 
   init(of hosts: [any ServerHost]) {
@@ -22,23 +22,25 @@ final class HostTape {
   }
 }
 
-/// Decides which tape a run uses, and what happens at its end.
+/// Supplies the recording of host calls (`HostTape`) that a run replays, and decides what happens at its end.
 protocol TapeKeeper: AnyObject {
-  /// Nil if the run is to record one.
+  /// The tape for the run to replay; nil if the run is to record one, which it then stores here.
   var tape: HostTape? { get set }
 
-  /// The run has asked for something else than the call at a place; if this returns, it gets hosts of its own.
+  /// Notes that the run has made another call than the tape has at a position; if this returns, the run gets hosts of
+  /// its own.
   func noteDivergence(at position: Int)
-  /// The run needs the hosts themselves from now on.
+  /// Notes that the run has replayed the whole tape, and needs the live hosts from now on.
   func noteEndOfTape()
-  /// The hosts are between two steps; returns whether it has taken them away from the run.
+  /// Offers to take a snapshot while the hosts are between two steps; returns true if it has taken them away from the
+  /// run.
   func offerSnapshot(isOfBoot: Bool) -> Bool
 }
 
-/// Keeps one tape for all worlds of a study.
+/// Keeps one tape of host calls for all replays of one seed, so that its programs run only once.
 final class SharedRun: TapeKeeper {
   var tape: HostTape? { didSet { pin = ProcessorPin() } }
-  /// The programs outlast the pin of the world that has started them.
+  /// Keeps this thread on the programs' processor, since they outlast the replay that has started and pinned them.
   private var pin: ProcessorPin?
 
   func noteDivergence(at position: Int) {}

@@ -2,14 +2,14 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Represents a restored child to its restored parent.
+/// A stand-in process through which a parent can wait for its child, after both were restored from a snapshot.
 ///
 /// A restored process is a fork of its frozen original, so its parent cannot wait for it. The proxy is a real child of
-/// that parent, which never runs and ends exactly as the restored child does.
-/// So `wait4`, `waitid`, SIGCHLD and zombies stay the kernel's.
+/// that parent, which never runs and ends exactly as the restored child does. So `wait4`, `waitid`, SIGCHLD and zombies
+/// stay the kernel's.
 struct ProxyChild {
   private let inject: Injector
-  /// What `PR_SET_PDEATHSIG` has asked for, or zero.
+  /// The signal that the child has asked for by `PR_SET_PDEATHSIG` when its parent dies, or zero.
   let deathSignal: Int32
 
   init(_ inject: Injector, deathSignal: Int32) {
@@ -18,7 +18,7 @@ struct ProxyChild {
 
   var identifier: pid_t { inject.thread.identifier }
 
-  /// Returns when it has ended with a status of `waitpid`.
+  /// Makes the proxy process end with a `waitpid` status, by exit code or by signal, and returns once it has.
   func end(with status: Int32) {
     let signal: Int32 = status & 0x7f
     if signal != 0 {

@@ -3,21 +3,21 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// A frozen cluster with its tape, which answers a request in a fork of this process, one at a time.
+/// A frozen cluster with the tape of the run so far, which answers each request for a run in a fork of this process.
 final class Snapshot {
   let tape: HostTape
-  /// How many snapshots of the same run lie before it.
+  /// How many earlier snapshots the same run has; zero for that of the boot.
   let depth: Int
   private(set) var budget: SnapshotBudget
-  /// The real time that taking it has cost.
+  /// The real time that it took to make this snapshot.
   private(set) var cost: Duration = .zero
   private var hosts: [FrozenHost] = []
   private var volumes: [FrozenVolume] = []
-  /// A branch that has become the next snapshot.
+  /// The link to the fork that has become the next snapshot of the run, if any.
   private var later: BranchLink?
   private let began: ContinuousClock.Instant = .now
 
-  /// Only looks, so the run can go on after an obstacle.
+  /// Records the state of a tape's hosts without changing it, so that the run can go on if that throws.
   init(of tape: HostTape, after earlier: Snapshot?) throws(SnapshotObstacle) {
     (self.tape, depth, budget) = (
       tape, earlier.map { $0.depth + 1 } ?? 0, earlier?.budget ?? SnapshotBudget()
@@ -34,7 +34,7 @@ final class Snapshot {
     }
   }
 
-  /// Ends the run, even if it fails.
+  /// Freezes all processes and volumes; the current run cannot go on afterwards, even if this fails.
   func freeze() throws(SnapshotObstacle) {
     for volume in volumes { volume.releaseOrphans() }
     for host in hosts { try host.freeze(within: &budget) }
@@ -42,20 +42,22 @@ final class Snapshot {
     cost = .now - began
   }
 
-  /// Called in a branch.
+  /// Restores all volumes and nodes in a fork of the supervisor, given the forks of each node's processes.
   func restore(with forks: [[pid_t]]) throws(SnapshotObstacle) {
     assert(forks.count == hosts.count, "each node has one list of forks")
     for volume in volumes { try volume.restore() }
     for (host, own) in zip(hosts, forks) { try host.restore(with: own) }
   }
 
-  /// Kills the later snapshots, and then its own programs.
+  /// Kills the later snapshots of the run, and then this snapshot's frozen programs.
   func discard() {
     later = nil
     for host in hosts { host.discard() }
   }
 
-  /// Tries the latest snapshot first; where the run leaves that one's tape tells which one fits.
+  /// Answers a request from the latest snapshot that fits it.
+  ///
+  /// A later one is tried first, and the position at which the run leaves its tape tells whether this one fits.
   func answer(_ request: Brancher.Request, for brancher: Brancher) -> BranchLink.Message {
     if let later, !request.beginsAtBoot {
       later.send(.request(request))

@@ -2,7 +2,7 @@ import OrreryPlatform
 
 /// Why a cluster cannot be copied or restored; no program is to blame, and the run is made from the start.
 struct SnapshotObstacle: Error, Codable {
-  /// A clause.
+  /// The obstacle in words, as a clause such as "a process is a zombie".
   let reason: String
 
   init(_ reason: String) {
@@ -17,7 +17,7 @@ struct SnapshotObstacle: Error, Codable {
     guard condition else { throw Self(reason()) }
   }
 
-  /// The result of a step that sets errno if it has none.
+  /// Unwraps the result of a step, or throws an obstacle with the current errno if it is nil.
   static func need<Value>(_ value: Value?, _ step: String) throws(Self) -> Value {
     guard let value else { throw Self(step, code: errno) }
     return value

@@ -1,16 +1,19 @@
-/// The way of one run to its hosts: directly, or along a tape.
+/// Routes one run's calls to its hosts: it replays their results from a `HostTape` while they match, and then calls the
+/// hosts.
 package final class TapeHead {
-  /// Those of its tape, which may be ahead of the run.
+  /// The hosts of the tape, whose state may be ahead of the run while that replays.
   package var hosts: [any ServerHost] { tape.hosts }
   private var tape: HostTape
   private var keeper: (any TapeKeeper)?
-  /// Hosts that nothing was asked of, and the calls that would bring them to its place on the tape.
+  /// Fresh hosts for when the run diverges from a shared tape, and the calls that would bring them to its position.
   private var spare: (hosts: [any ServerHost], calls: [([any ServerHost]) -> Void])?
   private var position: Int = 0
   private var isLive: Bool = true
   private var isLooking: Bool = false
 
-  /// A run that is recorded needs its programs from the start, so it uses no tape.
+  /// Creates the hosts of a run, or takes over those of the context's tape.
+  ///
+  /// A run that keeps its logs and files needs its programs from the start, so it uses no tape.
   package init(of plan: HostPlan, users: [String], seed: UInt64, in context: RunContext)
     throws(ProgramFailure)
   {
@@ -29,7 +32,9 @@ package final class TapeHead {
     call(on: 0, given: [plan, users, seed] as [AnyHashable], line: 0) { _ in }
   }
 
-  /// `line` tells the kinds of call apart; the tape ends before a result that is not replayable.
+  /// Returns the result of a call on a host: from the tape if that has the same call next, and otherwise from `work`.
+  ///
+  /// `line` tells the kinds of call apart. The tape ends before a result that is not replayable.
   func call<Result>(
     on host: Int, given input: @autoclosure () -> some Hashable, line: Int,
     work: @escaping (any ServerHost) -> Result, isReplayable: (Result) -> Bool = { _ in true }
@@ -62,7 +67,7 @@ package final class TapeHead {
     return result
   }
 
-  /// Brings the spare hosts to its place, on a tape of their own.
+  /// Leaves a tape that the run no longer matches, by repeating its calls so far on the spare hosts.
   private func diverge() {
     keeper?.noteDivergence(at: position)
     guard let (hosts, calls) = spare.take() else { preconditionFailure("a run diverges only once") }
@@ -71,7 +76,7 @@ package final class TapeHead {
     tape.isComplete = false
   }
 
-  /// Lets some work look at the hosts apart from the run, if they are where the run is.
+  /// Runs `work` with its calls on the hosts left off the tape; it is skipped while the run is replaying.
   package func look(_ work: () -> Void) {
     guard isLive else { return }
     isLooking = true
@@ -79,12 +84,12 @@ package final class TapeHead {
     isLooking = false
   }
 
-  /// Call between two steps; true if the hosts have become a snapshot, and the run must end.
+  /// Offers the keeper a snapshot between two steps; returns true if the hosts have become one, and the run must end.
   package func offerSnapshot(isOfBoot: Bool) -> Bool {
     isLive && tape.isComplete && keeper?.offerSnapshot(isOfBoot: isOfBoot) == true
   }
 
-  /// Kills the programs, unless a keeper does that.
+  /// Kills the hosts' programs at the end of the run, unless a `TapeKeeper` owns them.
   package func end() {
     for host in hosts where keeper == nil {
       // This end is no part of the run.

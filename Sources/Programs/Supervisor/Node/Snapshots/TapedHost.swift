@@ -72,7 +72,9 @@ package struct TapedHost {
     }
   }
 
-  /// The run answers a call by changing the object, which no tape can repeat.
+  /// Returns the programs' new requests to Orrery's control interface.
+  ///
+  /// Any request ends the tape, since the run answers it by changing the object, which cannot be replayed.
   package func takeControlCalls() -> [ControlCall] {
     head.call(
       on: nodeIndex, given: 0, line: #line, work: { $0.takeControlCalls() }, isReplayable: \.isEmpty
@@ -127,7 +129,7 @@ package struct TapedHost {
 }
 
 extension Segment {
-  /// Its hash, which takes the payload at once and not byte by byte.
+  /// A hash of the segment, which takes the payload at once and not byte by byte.
   fileprivate var fingerprint: Int {
     var (hasher, header): (Hasher, Segment) = (Hasher(), self)
     header.payload = []

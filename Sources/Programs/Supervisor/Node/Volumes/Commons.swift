@@ -2,13 +2,13 @@
 import OrreryDisk
 import OrreryTCP
 
-/// What the nodes of one run share besides the network: volumes, and in some cases a loopback.
+/// What the nodes of one run share besides the simulated network: volumes, and in some cases a loopback interface.
 ///
 /// Only one node runs at a time, so each can change it directly.
 final class Commons {
   private struct Member { weak var host: Host? }
 
-  /// Nil if every node's disks are its own.
+  /// Numbers the changes of all nodes' disks in one sequence if they share volumes; nil otherwise.
   let counter: DiskCounter?
   private(set) var volumes: [SharedVolume] = []
   private var members: [Member] = []
@@ -28,7 +28,7 @@ final class Commons {
     members.indices.contains(nodeIndex) ? members[nodeIndex].host : nil
   }
 
-  /// The nodes come in the order of their places.
+  /// Registers a node, unless it is registered already; nodes must be added in the order of their indices.
   func add(_ host: Host) {
     if members.count == host.nodeIndex { members.append(Member(host: host)) }
   }
@@ -43,23 +43,24 @@ final class Commons {
   }
 }
 
-/// A shared volume as one node has it.
+/// A shared volume as one node mounts it.
 struct VolumeMount {
   let volume: SharedVolume
   let path: String
-  /// Nil unless the volume comes by NFS.
+  /// The node's NFS client for the volume; nil unless the volume comes by NFS.
   let client: NFSClient?
 }
 
-/// What waits to pass between a node and the others through the `Commons`.
+/// The messages and wake-ups that wait to pass between one node and the others with which it shares volumes or a
+/// loopback.
 struct CommonsLinks {
-  /// The segments from the nodes that share its network.
+  /// The segments that have come from nodes which share this one's network namespace.
   var inbox: [Segment] = []
-  /// The answers of its NFS server.
+  /// The answers that this node's NFS server has yet to send.
   var outbox: [Segment] = []
   var alerted: [Int] = []
   var deeds: [String] = []
-  /// When its programs next look whether another node has released what they wait for.
+  /// When the node's programs next check whether another node has released what they wait for.
   var nextPoll: RawInstant = 0
 }
 #endif

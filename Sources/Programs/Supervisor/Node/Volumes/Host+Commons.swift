@@ -1,12 +1,15 @@
 #if os(Linux)
 import OrreryTCP
 
-/// How a node reaches the others through the `Commons`.
+/// How a node interacts with the others through shared volumes and shared network namespaces.
 extension Host {
+  /// How often a program that waits on a shared volume checks again by itself.
+  ///
   /// A node that goes down alerts nobody, although that releases its locks and closes its Unix sockets.
   private static let pollInterval: RawDuration = 50_000_000
 
-  /// Call whenever the node has a new stack.
+  /// Registers the node with the `Commons`, and lets its stack find listeners that share its network; call it for each
+  /// new stack.
   func joinCommons() {
     commons?.add(self)
     guard plan.layouts.contains(where: { $0.settings.networkOwner != nil }) else { return }
@@ -30,7 +33,8 @@ extension Host {
       }
   }
 
-  /// Call after a step that may have ended the waits of others.
+  /// Wakes the other nodes that wait on a volume which this one mounts; call it after a step that may have ended their
+  /// waits.
   func wakeSharers() {
     for volume in volumes {
       for other in volume.hosts where other !== self && other.awaitsVolume {
@@ -48,7 +52,9 @@ extension Host {
     wakeProgram()
   }
 
-  /// Adds the messages of NFS to a step, and takes out what stays within a network; returns when more is due.
+  /// Adds the node's NFS messages to a step, and delivers directly the segments for nodes that share its network.
+  ///
+  /// It returns when the node has to run again for NFS or a shared volume.
   func sendShared(from step: inout HostStep, at now: RawInstant) -> RawInstant {
     step.segments.removeAll { segment in
       guard let other = segment.destination.node.flatMap({ commons?[$0] }),
@@ -66,7 +72,7 @@ extension Host {
     return clients.reduce(poll) { min($0, $1.deadline(ofNode: nodeIndex)) }
   }
 
-  /// Takes a request or an answer of NFS; the server runs as long as its node's program does.
+  /// Receives a segment with an NFS request or answer; the node's NFS server answers only while its program runs.
   func receive(fileCall segment: Segment, at now: RawInstant) {
     guard segment.destination.port == NFSServer.port else {
       if mounts.contains(where: { $0.client?.take(answer: segment) == true }) { wakeProgram() }

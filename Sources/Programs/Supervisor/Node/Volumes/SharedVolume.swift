@@ -10,19 +10,20 @@ import OrreryPlatform
 /// looks at them, so a power loss never takes what somebody else has seen.
 final class SharedVolume {
   let name: String
-  /// What stories call it: the path at which its first node has it.
+  /// The path at which the first node mounts the volume, by which stories name its files.
   let path: String
-  /// Its `st_dev`.
+  /// The device number that `stat` shows for the volume's files.
   let device: dev_t
   let disk: NodeDisk
-  /// Nil if it is coherent.
+  /// The NFS server of the volume; nil if all nodes see its changes at once.
   let server: NFSServer?
-  /// The real directory with its files and with what its disk keeps aside.
+  /// The real directory with the volume's files, and with the removed files that its simulated disk keeps.
   let root: String
-  /// Whether it has had a Unix socket, a named pipe or a watch, by which one node can end another's wait.
+  /// Whether the volume has ever had a Unix socket, a named pipe or an inotify watch, by which one node can end
+  /// another's wait.
   var hasChannels: Bool = false
   private weak var commons: Commons?
-  /// The node whose changes of names are not committed.
+  /// The node that used the volume last, to which any uncommitted changes of names belong.
   private var lastUser: Int?
   private var isFilled: Bool = false
 
@@ -54,18 +55,20 @@ final class SharedVolume {
   var folder: String { disk.real(path) }
   var hosts: [Host] { commons?.hosts.filter { $0.mount(of: disk) != nil } ?? [] }
 
-  /// The disk whose faults reach the volume when a node uses it.
+  /// The disk whose faults apply to the volume when a node uses it: the NFS server's, or else the node's own.
   private func faultyDisk(for host: Host) -> NodeDisk {
     server.flatMap { commons?[$0.node] }?.disk ?? host.disk
   }
 
-  /// Call before a node's program starts.
+  /// Drops a node's locks from before a power loss, and fills the volume at its first use; call it before the node's
+  /// program starts.
   func noteStart(ofNode node: Int) {
     server?.locks.forget(node: node)
     fill()
   }
 
-  /// Takes over what the nodes have installed at their mounts; as in Docker, an image fills only an empty volume.
+  /// Fills the volume once with what the nodes have installed at its mounts; as in Docker, an image fills only an empty
+  /// volume.
   private func fill() {
     guard !isFilled else { return }
     isFilled = true
@@ -82,7 +85,8 @@ final class SharedVolume {
     for host in hosts { host.disk.survey() }
   }
 
-  /// Moves the entries that the volume lacks; mounts within the folder keep theirs.
+  /// Moves the entries that the volume lacks from a node's own folder into it, except those that belong to inner
+  /// mounts.
   private func merge(_ top: String, of host: Host) {
     let source: String = host.disk.real(top)
     for (path, status) in FileTree.entries(of: source) {
@@ -99,7 +103,7 @@ final class SharedVolume {
     }
   }
 
-  /// Call before a node acts.
+  /// Gives the volume's disk the time and the disk faults that apply to a node; call it before that node runs.
   func prepare(for host: Host) {
     disk.prepare(for: host.disk, on: faultyDisk(for: host))
     // Another node would be blamed for the loss of pages that it never knew to be dropped.
@@ -118,7 +122,8 @@ final class SharedVolume {
     disk.report(to: host.disk, on: faultyDisk(for: host))
   }
 
-  /// Call before a node looks at a file or changes it; without one, it is about names.
+  /// Writes back other nodes' unsynced changes before a node looks at a file or changes it; a nil file stands for names
+  /// only.
   func noteAccess(to file: DataFile?, by node: Int) {
     if lastUser != node { disk.commitNames() }
     lastUser = node

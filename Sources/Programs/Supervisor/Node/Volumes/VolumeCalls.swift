@@ -3,16 +3,16 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// What comes before any call that names a file of a shared volume; a row's arguments tell which those are.
+/// Wraps every call that names a file of a shared volume, which it finds by the argument formats in the call's row.
 struct VolumeCalls: ServerCallHandler {
-  /// A path or a descriptor of a call.
+  /// A file of a shared volume that a call names by a path or a descriptor.
   struct Target {
     let mount: VolumeMount
-    /// What the volume calls it.
+    /// The file's name within the volume.
     let name: String
-    /// Nil if there is none of that name.
+    /// The disk's record of the file; nil if no file has that name.
     let file: DataFile?
-    /// Nil unless it is named by the descriptor of a regular file.
+    /// The open file, if the call names a regular file by its descriptor.
     var open: DiskFile?
   }
 
@@ -34,7 +34,7 @@ struct VolumeCalls: ServerCallHandler {
     }
   }
 
-  /// A link and the file that it leads to may each lie in a volume.
+  /// The files of shared volumes that a location names; a symbolic link and its target may each lie in one.
   private func targets(of path: Location) -> [Target] {
     if path.isDescriptor {
       let known: (any OpenFile)? = process.files[path.descriptor]
@@ -52,13 +52,13 @@ struct VolumeCalls: ServerCallHandler {
     return own + targets(of: Location(resolved, follows: true, in: call))
   }
 
-  /// `inotify_add_watch`.
+  /// Handles `inotify_add_watch`, noting a watch on a shared volume.
   func watch(_ path: Location) -> Treatment {
     noteChannel(at: path)
     return .execute
   }
 
-  /// Call before a Unix socket or a watch is made at a path.
+  /// Notes that a Unix socket or an inotify watch is about to be made at a path, if that lies in a shared volume.
   func noteChannel(at path: Location) {
     guard !host.mounts.isEmpty, let (mount, _) = path.resolved.flatMap(host.mount(at:)) else {
       return
@@ -67,7 +67,10 @@ struct VolumeCalls: ServerCallHandler {
     mount.volume.hasChannels = true
   }
 
-  /// Another node must not see a change before the time at which it is made, so the world catches up first.
+  /// Decides a call on a shared volume by its usual handler, once the simulation's time has caught up with the
+  /// program's.
+  ///
+  /// Another node must not see a change before the time at which it is made.
   func decide(by handler: () -> Treatment) -> Treatment {
     guard thread.call?.sync == nil else { return handler() }
     guard clock.maySend else { return .postpone }

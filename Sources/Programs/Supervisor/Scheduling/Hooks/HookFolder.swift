@@ -3,9 +3,11 @@ import CSupervisor
 import OrreryLinux
 import OrreryPlatform
 
-/// The files of `Sources/Programs/OrreryRuntimeHooks` for nodes to read; a process writes them once, for all its runs.
+/// A temporary folder with the preemption hooks for CPython and the JVM, which nodes mount read-only.
+///
+/// Orrery writes it once per process, from `Sources/Programs/OrreryRuntimeHooks`.
 final class HookFolder: @unchecked Sendable {
-  /// Where nodes see it.
+  /// The path at which nodes see the folder of hooks.
   static let target: String = "/orrery/hooks"
   static let shared: Result<HookFolder, ProgramFailure> = Result { () throws(ProgramFailure) in
     try HookFolder()

@@ -2,20 +2,23 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Makes CPython or a JVM load its hook, by one more variable or argument on the stack that exec has left.
+/// Makes CPython or a JVM load Orrery's preemption hook, by adding a variable or an argument to its stack right after
+/// exec.
 ///
 /// A node's environment would not do: scripts overwrite it, and it also reaches JVMs that an agent would stop.
 struct RuntimeHook {
-  /// A process with this variable gets no hook.
+  /// The environment entry that tells the supervisor to give a process no hook.
   static let refusal: String = "ORRERY_HOOKS=0"
   private static let pythonPath: String = "PYTHONPATH="
   private static let jar: String = HookFolder.target + "/agent.jar"
-  /// With an agent, a JVM may refuse these options or warn of them; the last is there if it has started itself again.
+  /// JVM options with which no agent is added, since the JVM might refuse them or print a warning.
+  ///
+  /// The last is the agent itself, which is there if the JVM has executed itself again.
   private static let obstacles: [String] = [
     "-Xshare:on", "-Xshare:dump", "SharedArchive", "-XX:ArchiveClassesAtExit", "-XX:AOT",
     "-Djava.system.class.loader", "--limit-modules", "-minimal", jar,
   ]
-  /// The same for any text, so that no variable moves the stack.
+  /// The bytes of stack reserved for the added text; they are fixed so that the text's length does not move the stack.
   private static let room: Int = 4_352
   /// A `PYTHONPATH` must be shorter than this to fit into `room` together with the hook's folder.
   private static let longestPythonPath: Int = 4_096
@@ -28,7 +31,8 @@ struct RuntimeHook {
   private let arguments: [String]
   private let variables: [String?]
 
-  /// Nil for any other program.
+  /// Reads the arguments and environment of a process that has just called exec; nil unless it is Python or Java and
+  /// may get a hook.
   init?(for thread: TracedThread, with stack: InitialStack) {
     guard let program = FileTree.link(at: "/proc/\(thread.identifier)/exe"), stack.lists[0] > 0,
       let name = program.split(separator: "/").last,
@@ -42,7 +46,8 @@ struct RuntimeHook {
     guard !variables.contains(Self.refusal), exists(Self.jar) else { return nil }
   }
 
-  /// Writes its text below an address; returns the address below which the stack goes on.
+  /// Writes the hook's variable or argument below the address `top`, and returns the address below which the stack is
+  /// free.
   func insert(into stack: inout InitialStack, below top: Int, in layout: AddressLayout) -> Int {
     guard let (text, replaced) = isJava ? javaArgument : pythonVariable(in: stack) else {
       return top
@@ -72,7 +77,10 @@ struct RuntimeHook {
     return isRefused ? nil : ("-javaagent:" + Self.jar, 2..<2)
   }
 
-  /// The hook takes its folder off again, unless `-E` or `-I` keeps it from running.
+  /// Returns a `PYTHONPATH` that begins with the hook's folder, and the entries of the stack that it replaces.
+  ///
+  /// The hook removes its folder from the variable again. So this is nil with `-E` or `-I`, which keep the hook from
+  /// running.
   private func pythonVariable(in stack: InitialStack) -> (text: String, replaced: Range<Int>)? {
     let flags: [Character] = arguments.dropFirst().prefix { $0.hasPrefix("-") }
       .flatMap { $0.prefix { !"cmWX".contains($0) } }
@@ -110,7 +118,7 @@ struct RuntimeHook {
 }
 
 extension ServerCommand {
-  /// What keeps the hooks from a command that is not under test, and from its children.
+  /// The environment entries that turn preemption hooks off for a command that is not under test, and for its children.
   func hookVariables(in plan: HostPlan) -> [String] {
     plan.breakpoints.preempts && (replies || isSetup || isOrrerysOwn) ? [RuntimeHook.refusal] : []
   }

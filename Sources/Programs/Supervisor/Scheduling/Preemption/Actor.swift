@@ -2,9 +2,9 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// What a stall holds: a thread, or the goroutine that it runs.
+/// The unit of execution that preemption can delay: a thread, or in a Go program the goroutine that the thread runs.
 struct Actor {
-  /// How far a goroutine's ID lies before its preemption flag.
+  /// How many bytes a goroutine's ID lies before its preemption flag in Go's `g` struct.
   private static let identifierDistance: Int = 25
   /// Go's `stackPreempt`: as a goroutine's stack guard, it makes the next function call enter the scheduler.
   private static let stackPreempt: Int = -1_314
@@ -16,9 +16,10 @@ struct Actor {
 
   init(_ thread: TracedThread) { self.thread = thread }
 
-  /// A goroutine's record begins with the bounds of its stack and two guards.
+  /// Creates the actor for a stopped thread, which is its current goroutine if the thread runs one.
   ///
-  /// The second guard is -1 except on the stacks of the scheduler and of signals, where a yield is fatal.
+  /// Go's `g` struct begins with the bounds of the stack and two guards. The second guard is -1 except on the stacks of
+  /// the scheduler and of signals, where a yield is fatal.
   init(_ thread: TracedThread, in table: SiteTable) {
     self.thread = thread
     guard let field = table.preemptionField else { return }
@@ -45,7 +46,8 @@ struct Actor {
       } ?? thread.number)
   }
 
-  /// Asks its goroutine to yield, as Go's monitor thread does; the runtime decides whether this is a safe point.
+  /// Asks the goroutine, if this is one, to yield, as Go's monitor thread does; the runtime decides whether this is a
+  /// safe point.
   func yield(in kernel: SimulatedKernel) {
     guard let goroutine else { return }
     thread.write(UInt8(1), to: Pointer(goroutine.flag))

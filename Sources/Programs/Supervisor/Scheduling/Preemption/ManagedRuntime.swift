@@ -3,7 +3,8 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// An interpreter or virtual machine, whose application has no machine code in any file.
+/// An interpreter or virtual machine, such as CPython, whose application has no machine code in which to set
+/// breakpoints.
 struct ManagedRuntime {
   private static let names: [Substring: String] = [
     "python": "CPython", "libpython": "CPython", "java": "the JVM", "libjvm": "the JVM",
@@ -13,7 +14,7 @@ struct ManagedRuntime {
 
   let name: String
 
-  /// By the name of one of its files without a version.
+  /// Recognizes a runtime by the name of its executable or library without the version, such as `libpython`.
   init?(ofFile stem: Substring) {
     guard let name = Self.names[stem] else { return nil }
     self.name = name
@@ -26,14 +27,17 @@ extension TracedProcess {
   var runtime: ManagedRuntime? { code.lazy.compactMap(\.table.runtime).first }
 }
 
-/// The supervisor's end of the hooks, which tell of a site by asking for access to `FUNCTION|FILE|LINE` in a folder.
+/// Receives the reports of the hooks in CPython and the JVM.
+///
+/// A hook reports that a thread has reached a preemption site by calling `access` on `/orrery/site/FUNCTION|FILE|LINE`.
 extension SimulatedKernel {
   private static let siteFolder: [UInt8] = Array("/orrery/site/".utf8)
   /// The call that libc makes for `access`, and which of its arguments is the path.
   private static let access: (name: String, path: Int) =
     CallNumbers.hasOldCalls ? ("access", 0) : ("faccessat", 1)
 
-  /// Answers the call at which a thread has stopped, if that is a hook's; true if the thread stalls first.
+  /// Handles a thread's trapped call if it is a runtime hook's report of a site; returns true if the thread is stalled
+  /// there.
   func stallsAtHook(_ thread: TracedThread) -> Bool {
     guard let stalls, host?.plan.breakpoints.preempts == true,
       thread.call?.row.name == Self.access.name,
@@ -57,7 +61,7 @@ extension SimulatedKernel {
     return true
   }
 
-  /// Tells the campaign that a runtime has threads, or that its hook is at work.
+  /// Records in the program's step that a managed runtime has started a thread, or that its hook preempts threads.
   func noteRuntime(of thread: TracedThread, isPreempted: Bool) {
     guard breakpoints?.preempts == true, thread.process.traits.command == nil,
       let runtime = thread.process.runtime

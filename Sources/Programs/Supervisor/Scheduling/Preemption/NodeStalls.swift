@@ -4,10 +4,11 @@ import OrreryCapture
 import OrreryLinux
 import OrreryPlatform
 
-/// Grants and records the stalls of one node; it outlasts the node's crashes.
+/// Decides and records the stalls of one node, which are delays of single threads that provoke races; it outlasts
+/// crashes.
 ///
-/// A stall is keyed by its site, its thread and that thread's count of hits there, so that a rerun can keep some
-/// stalls and omit the others.
+/// A stall is keyed by its site, its thread and that thread's count of hits there, so that a rerun can keep some stalls
+/// and omit the others.
 final class NodeStalls {
   /// The most stalls that the capture of a run keeps, which bounds its memory.
   private static let mostRecorded: Int = 100_000
@@ -21,12 +22,12 @@ final class NodeStalls {
   var search: SiteSearch
   private var policy: StallPolicy
   private var slowness: Slowness?
-  /// The thread that was last held before a turn, and the turns of others since.
+  /// The thread that was last stalled before its turn, and how many turns other threads have taken since.
   private var starved: (thread: pid_t, turns: Int)?
   private var draw: Draw
   private let node: Int
   private var counts: [SIMD2<UInt64>: UInt64] = [:]
-  /// The recorded stalls that have not ended, by their places in the capture.
+  /// The recorded stalls that have not ended yet, each with its index in the capture's list of stalls.
   private var open: [(index: Int, actor: UInt64, end: ProgramInstant)] = []
 
   init(of node: Int, in plan: BreakpointPlan, seed: UInt64) {
@@ -39,7 +40,7 @@ final class NodeStalls {
     Randomness(seed: seed).draw(.nodeChoice, 7 << 32 | UInt64(node), 1)
   }
 
-  /// After a boot that several seeds share.
+  /// Draws the node's stall policy again from a run's own seed, after a boot that several seeds share.
   func drawAnew(from seed: UInt64, by plan: BreakpointPlan) {
     draw = Self.draw(of: node, from: seed)
     policy = StallPolicy(by: draw.purpose(1))
@@ -47,7 +48,9 @@ final class NodeStalls {
     slowness = plan.slowNodes.contains(node) ? Slowness(of: seed) : nil
   }
 
-  /// For how long a hit stalls; `isManaged` says that the runtime has threads of its own, which hit no sites.
+  /// Returns how long a thread or goroutine is stalled at a site that it has reached, or nil if it passes.
+  ///
+  /// `isManaged` says that its runtime has threads of its own, which reach no sites.
   func stall(of actor: Actor, at site: Site, isManaged: Bool, in kernel: SimulatedKernel)
     -> Nanoseconds?
   {
@@ -64,7 +67,7 @@ final class NodeStalls {
     )
   }
 
-  /// Call when a thread is born, or has executed a program.
+  /// Notes that a thread was born or has executed a program, which may make it the thread that `Slowness` starves.
   func noteStart(of thread: TracedThread, in kernel: SimulatedKernel) {
     let isSibling: Bool = thread.identifier != thread.process.identifier
     if isSibling { kernel.noteRuntime(of: thread, isPreempted: false) }
@@ -79,6 +82,8 @@ final class NodeStalls {
     thread.stall(until: kernel.clock.now + Slowness.headStart)
   }
 
+  /// Stalls a restarted server before its first turn in some seeds, and returns whether it did.
+  ///
   /// Loading takes no virtual time, so no fault could otherwise end a server before it has begun its recovery.
   private func holdsRestart(of thread: TracedThread, in kernel: SimulatedKernel) -> Bool {
     guard let host = kernel.host, host.failpoints.hasBooted, host.plan.breakpoints.preempts,
@@ -94,7 +99,7 @@ final class NodeStalls {
     return true
   }
 
-  /// Call before a turn; true if the thread has to wait instead.
+  /// Decides whether a thread is stalled before its turn; returns true if it has to wait instead of running.
   func holds(_ thread: TracedThread, in kernel: SimulatedKernel) -> Bool {
     guard exchange(&kernel.hasHadTurn, with: true) else {
       return holdsRestart(of: thread, in: kernel)
@@ -116,6 +121,8 @@ final class NodeStalls {
     return true
   }
 
+  /// Decides whether a thread is stalled right after its futex call has woken another; returns true if so.
+  ///
   /// A thread that has just woken another may have no further turn before that one needs its work.
   func holds(_ thread: TracedThread, after treatment: Treatment, in kernel: SimulatedKernel) -> Bool
   {
@@ -127,7 +134,9 @@ final class NodeStalls {
     return holds(thread, in: kernel)
   }
 
-  /// Others that poll would make a stall of seconds cost millions of calls.
+  /// Ends the stall of a starved thread early if the other threads keep taking turns.
+  ///
+  /// If they poll for it, a stall of seconds would cost millions of calls.
   private func releaseIfPolled(in kernel: SimulatedKernel) {
     starved?.turns += 1
     guard let (identifier, turns) = starved, turns > Self.mostTurnsOfOthers else { return }

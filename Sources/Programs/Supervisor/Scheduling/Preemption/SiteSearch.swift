@@ -1,7 +1,7 @@
 #if os(Linux)
 import Determinism
 
-/// Which functions of a node have run, and how many hits of breakpoints it can afford at their sites.
+/// Tracks which functions of a node have run, and rations the breakpoint hits that preemption may spend in them.
 ///
 /// A hit costs about as much as two system calls. So a node has a credit of hits, which its system calls renew.
 struct SiteSearch {
@@ -23,14 +23,16 @@ struct SiteSearch {
   private static let budgetDivisorInDebt: Int = 8
   /// `depth` is at most 4 to the power of this.
   private static let deepestLevel: Int = 8
-  /// So many sites other than locks are all watched; of further ones a falling share is.
+  /// Up to this many sites other than locks are all watched; with more, each is watched with a chance of this number in
+  /// their count.
   private static let fewSites: UInt64 = 500
 
   private var draw: Draw
   private(set) var credit: Int = 0
-  /// Rare seeds multiply the credit and the budgets, so that no hit is beyond all seeds.
+  /// The factor by which this seed multiplies the credit and the budgets; rare seeds have a large one, so that late
+  /// hits are reachable too.
   private var depth: Int = 1
-  /// The offsets of the functions that have run, by file.
+  /// The offsets of the functions that have run on the node, for each file.
   private var reached: [ObjectIdentifier: (known: Set<Int>, inOrder: [Int])] = [:]
   private var (plainSites, draws, turns): (UInt64, UInt64, Int) = (0, 0, 0)
 
@@ -51,7 +53,7 @@ struct SiteSearch {
     reached[ObjectIdentifier(table)]?.known.contains(offset) == true
   }
 
-  /// False if the function has run before.
+  /// Notes that the function at an offset has been entered; returns false if it has run before.
   mutating func reach(_ offset: Int, of table: SiteTable) -> Bool {
     let key: ObjectIdentifier = ObjectIdentifier(table)
     guard reached[key, default: ([], [])].known.insert(offset).inserted else { return false }
@@ -61,14 +63,14 @@ struct SiteSearch {
     return true
   }
 
-  /// Some of the functions that have run; none without credit.
+  /// Returns the offsets of up to `count` random functions that have run, or none if the credit of hits is spent.
   mutating func sample(_ count: Int, of table: SiteTable) -> [Int] {
     guard credit > 0, let all = reached[ObjectIdentifier(table)]?.inOrder else { return [] }
     return all.count <= count
       ? all : (0..<count).map { _ in all[Int(nextDraw().below(UInt64(all.count)))] }
   }
 
-  /// For how many hits a site is watched; zero for most accesses to memory in a large program.
+  /// Draws for how many hits a site keeps its breakpoint; that is zero for most memory accesses of a large program.
   ///
   /// The first budget is keyed by the site alone, so that it stays when a rerun omits stalls.
   mutating func budget(of site: Site, isFirst: Bool) -> Int {
@@ -79,7 +81,9 @@ struct SiteSearch {
     return depth * (least << siteDraw.purpose(1).below(Self.budgetSizes))
   }
 
-  /// Pays for a hit; returns what is left of its site's budget, which runs out soon without credit.
+  /// Takes one breakpoint hit off the node's credit, and returns how many more hits the site is watched for.
+  ///
+  /// Without credit, a site's budget runs out within a few hits.
   mutating func pay(from budget: Int) -> Int {
     credit = max(credit - 1, -Self.firstCredit)
     return credit > 0
@@ -88,7 +92,7 @@ struct SiteSearch {
 
   var isTurnOfLibraries: Bool { turns.isMultiple(of: Self.hitsPerLibraryRound * Self.turnsPerHit) }
 
-  /// True at the turns that earn a hit.
+  /// Counts a turn of a thread, and returns true if that has earned the node a breakpoint hit which it can spend.
   mutating func noteTurn() -> Bool {
     turns += 1
     guard turns.isMultiple(of: Self.turnsPerHit) else { return false }

@@ -4,23 +4,24 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// A place at which a thread can be stalled.
+/// A point in a program's code, such as a lock or a shared store, at which a thread can be delayed to provoke a race.
 struct Site: Sendable {
   enum Kind {
     case synchronization, store, other
-    /// The end of a process, which would cut its other threads short.
+    /// A call of `exit`, which would cut the process's other threads short.
     case exit
   }
 
   let kind: Kind
-  /// The same in every run.
+  /// A number that identifies the site, and is the same in every run.
   let key: UInt64
   let function: String
-  /// Its file and line.
+  /// Looks up the site's source file and line, as `FILE:LINE`.
   var source: @Sendable () -> String? = { nil }
 }
 
-/// The sites in the machine code of one file: calls, atomic instructions, and accesses to memory outside the stack.
+/// The preemption sites in the machine code of one file: calls, atomic instructions, and memory accesses outside the
+/// stack.
 ///
 /// A lock is a site where it is called, so each caller has a breakpoint and a count of its own.
 final class SiteTable: Sendable {
@@ -33,7 +34,7 @@ final class SiteTable: Sendable {
     "once", "sync.", "__aarch64_",
     "runtime.chan", "runtime.select", "runtime.closechan", "runtime.newproc",
   ]
-  /// These are sites for their callers in libraries whose code is not searched.
+  /// The C library's locking functions, whose entries are sites in a library whose code is not searched for any.
   private static let primitives: Set<String> = [
     "pthread_mutex_lock", "pthread_rwlock_rdlock", "pthread_rwlock_wrlock", "pthread_cond_wait",
     "pthread_cond_timedwait", "pthread_cond_signal", "pthread_cond_broadcast", "sem_wait",
@@ -43,10 +44,10 @@ final class SiteTable: Sendable {
   /// The length assumed for a file's last function, whose end no later symbol marks.
   private static let longestLastFunction: Int = 65_536
 
-  /// The entries of the functions that are searched, in order.
+  /// The first instruction of each function that is searched for sites, in the order of their offsets.
   let entries: [CodeFunction]
   let libraryLocks: [Placed]
-  /// Where a goroutine's record has the flag that asks it to yield.
+  /// The offset of the flag that asks a goroutine to yield, within Go's `g` struct; nil for other languages.
   let preemptionField: Int?
 
   private let file: Descriptor?
@@ -54,7 +55,8 @@ final class SiteTable: Sendable {
   private let isGo: Bool
   private let bodies: [Int: (entry: CodeFunction, end: Int)]
   private let callees: [Int: String]
-  /// Functions are decoded when they first run.
+  /// The sites found so far, by the offset of their function and by their own; a function is decoded when it first
+  /// runs.
   private let decoded: Mutex<(byEntry: [Int: [Placed]], byOffset: [Int: Placed])>
 
   init(of table: FunctionTable, in code: CodeFile, readFrom original: Descriptor) {
@@ -94,7 +96,10 @@ final class SiteTable: Sendable {
     }
   }
 
-  /// Nil for a part of a runtime or a sanitizer; templates of a standard library stay, as closures are inlined there.
+  /// Returns the function that begins at an offset, or nil if it is part of a runtime or a sanitizer and so gets no
+  /// sites.
+  ///
+  /// Templates of a standard library stay, since the program's closures are inlined there.
   private static func entry(at offset: Int, of table: FunctionTable, in code: CodeFile)
     -> CodeFunction?
   {
@@ -111,7 +116,7 @@ final class SiteTable: Sendable {
     return isForeign ? nil : known
   }
 
-  /// All that may have a breakpoint, in no order.
+  /// Every instruction of the file that may have a breakpoint, in no order.
   var instructions: [CodeFunction] { entries + decoded.withLock { $0.byOffset.values.map(\.code) } }
 
   func entry(at offset: Int) -> CodeFunction? { bodies[offset]?.entry }

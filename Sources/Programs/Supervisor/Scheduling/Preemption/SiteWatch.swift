@@ -2,10 +2,11 @@
 import Determinism
 import OrreryLinux
 
-/// Keeps breakpoints at the sites of the functions that a program runs, and holds the threads that stall there.
+/// Keeps breakpoints at the preemption sites of the functions that a program runs, and holds the threads that are
+/// stalled there.
 ///
-/// Once a process has a rival thread, every function gets a breakpoint for its first entry, which arms its sites.
-/// A held thread stands before its breakpoint, and so hits that again when it goes on.
+/// Once a process has a rival thread, every function gets a breakpoint for its first entry, which arms its sites. A
+/// held thread stands before its breakpoint, and so hits that again when it goes on.
 final class SiteWatch {
   enum Verdict {
     case passes(keepsBreakpoint: Bool)
@@ -18,7 +19,8 @@ final class SiteWatch {
     let span: Range<ProgramInstant>
   }
 
-  /// Each of them looks again whenever another has.
+  /// The most goroutines that are held at once; each hits its breakpoint again whenever another does, so more would be
+  /// slow.
   private static let mostGoroutinesHeld: Int = 8
   /// The shortest time for which the thread of a held goroutine sleeps; each waking costs a hit.
   private static let leastSlice: Nanoseconds = .microseconds(20)
@@ -92,7 +94,8 @@ final class SiteWatch {
     }
   }
 
-  /// Acts on any breakpoint at an offset in one of the files of a thread.
+  /// Handles a thread's hit of the breakpoint at an offset in one of its loaded files, and says whether the thread is
+  /// held there.
   func hit(at offset: Int, inFile index: Int, by thread: TracedThread) -> Verdict {
     let process: TracedProcess = thread.process
     guard process.code[index].isWatched, let table = process.code[index].sites else {
@@ -127,7 +130,9 @@ final class SiteWatch {
     return .passes(keepsBreakpoint: false)
   }
 
-  /// A library's lock is a site of each caller, unless the call itself is one.
+  /// Returns the site that a hit counts for: for a lock in a library, a separate one for each caller.
+  ///
+  /// It is nil if the calling instruction is a site itself.
   private func called(_ site: Site, of table: SiteTable, by thread: TracedThread) -> Site? {
     guard table.entries.isEmpty, site.kind != .exit else { return site }
     guard let caller = thread.registers.returnAddress(reading: { thread.read(Pointer($0)) }),
@@ -139,7 +144,7 @@ final class SiteWatch {
       function: "\(site.function) of \(code.table.name)")
   }
 
-  /// Begins a stall, or goes on with one; nil if the actor may pass.
+  /// Begins or continues the stall of a thread or goroutine at a site; returns nil if it may pass.
   private func hold(_ actor: Actor, at site: Site?) -> Preemptor.Outcome? {
     let (now, thread): (ProgramInstant, TracedThread) = (kernel.clock.now, actor.thread)
     if let index = holds.firstIndex(where: { $0.actor == actor.key }) {
@@ -163,7 +168,9 @@ final class SiteWatch {
     return actor.isGoroutine ? .goesOn : .isPreempted
   }
 
-  /// A goroutine comes back when no other can run; then time passes for its thread, and it yields again.
+  /// Returns how long the thread of a held goroutine sleeps before the goroutine is asked to yield again.
+  ///
+  /// A held goroutine returns to its breakpoint whenever no other can run, so time has to pass for its thread.
   private func slice(of hold: Hold, at now: ProgramInstant) -> Nanoseconds {
     assert(now < hold.span.upperBound, "the hold is not over")
     let wanted: Nanoseconds = min(

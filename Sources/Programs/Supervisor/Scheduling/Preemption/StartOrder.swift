@@ -15,7 +15,7 @@ struct StartOrder {
   /// Otherwise a program that starts a goroutine for each request would crawl.
   private static let alwaysDelayed: UInt64 = 32
 
-  /// Whether those that appear meanwhile go ahead of the waiting ones; otherwise they form the next generation.
+  /// Whether goroutines that appear while others wait to start go ahead of those; otherwise they start after them all.
   let isDepthFirst: Bool
   private var actors: Set<UInt64> = []
   /// The instant from which the start times of the newest generation count.
@@ -23,13 +23,13 @@ struct StartOrder {
   /// When the first and the last member of the newest generation start.
   private var (first, last): (ProgramInstant, ProgramInstant) = (.start, .start)
 
-  /// Nil for half of the seeds.
+  /// Draws whether a seed orders the starts of goroutines, and how; nil for the half of the seeds that do not.
   init?(by draw: Draw) {
     guard draw.below(2) == 0 else { return nil }
     isDepthFirst = draw.purpose(1).below(2) == 0
   }
 
-  /// Nil unless this is the first site to which a goroutine comes.
+  /// Returns how long a goroutine waits at the first site that it reaches; nil at later sites, or if it starts at once.
   mutating func stall(of actor: Actor, by draw: Draw, now: ProgramInstant) -> Nanoseconds? {
     guard !actor.isFirst, actors.insert(actor.key).inserted,
       draw.below(UInt64(actors.count)) < Self.alwaysDelayed

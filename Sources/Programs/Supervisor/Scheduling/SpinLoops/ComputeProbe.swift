@@ -1,8 +1,8 @@
 #if os(Linux)
-/// Counts the instructions between a thread's readings of the clock, by single steps.
+/// Measures how much a thread computes between its readings of the clock, by single-stepping it.
 ///
-/// A consumer reads the clock once for each record, and a runtime's scheduler at each switch. Only the first may be
-/// charged much for a reading.
+/// A consumer of a backlog reads the clock once for each record, and a runtime's scheduler at each switch. Only the
+/// consumer may be charged much virtual time for a reading.
 struct ComputeProbe {
   /// A thread that runs this many instructions between two readings computes; a scheduler's switch takes fewer.
   private static let leastInstructions: Int = 10_000
@@ -10,17 +10,18 @@ struct ComputeProbe {
   private static let heavyInstructions: Int = 200_000
   /// After a probe at n readings, the next is due at `backoff * n + leastGap` readings, since single steps are slow.
   private static let (backoff, leastGap): (Int64, Int64) = (4, 1_000)
-  /// A lap may have several readings and log lines close together.
+  /// For how many turns a probe looks for a long computation, since one loop iteration may make several calls close
+  /// together.
   private static let turns: Int = 8
 
-  /// What the last probe counted, up to its limit.
+  /// How many instructions the last probe counted between two calls, up to its limit.
   private var instructions: Int = 0
   private var turnsLeft: Int = 0
   private var readings: Int64 = 0
-  /// Steps are slow, so probes become ever rarer.
+  /// The number of clock readings after which the next probe begins.
   private var due: Int64 = 0
 
-  /// Each reading must trap while this holds.
+  /// Whether a probe is under way, during which each reading of the clock must trap.
   var isActive: Bool { turnsLeft > 0 }
 
   var isComputing: Bool { instructions >= Self.leastInstructions }
@@ -31,7 +32,9 @@ struct ComputeProbe {
     if readings > due { (turnsLeft, due) = (Self.turns, Self.backoff * readings + Self.leastGap) }
   }
 
-  /// Counts how far a thread gets without a system call; only one that is known to compute is followed for long.
+  /// Single-steps a thread to its next system call, and returns the number of instructions, up to a limit.
+  ///
+  /// The limit is higher for a thread that is known to compute.
   func run(_ stepper: Stepper) -> Int {
     let limit: Int = isComputing ? Self.heavyInstructions : Self.leastInstructions
     return (0..<limit).first { _ in !stepper.step() } ?? limit

@@ -3,7 +3,8 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// Stops the running thread of a program when it has computed for a while, and at growing intervals from then on.
+/// Stops the running thread of a program with SIGSTOP when it has computed for a while, and at growing intervals from
+/// then on.
 ///
 /// The signal must not reach a trapped call, which it would end or restart. So the watchdog's thread sends it only
 /// between `begin` and `end`, and `end` tells the tracer whether one is on its way.
@@ -12,7 +13,8 @@ final class Interrupter: Sendable {
     case stopped, running, signalling, signalled
   }
 
-  /// Of one stretch of computing: the processor time when it was first seen, and after how much it is interrupted.
+  /// The processor times of one uninterrupted computation: when it was first seen, and after how much it is interrupted
+  /// next.
   private struct Watch {
     var stretch: Int = -1
     var start: RawDuration?
@@ -21,7 +23,8 @@ final class Interrupter: Sendable {
     var used: RawDuration = 0
   }
 
-  /// How often `look` is to be called.
+  /// The real time between two calls of `look` by the watchdog's thread; shorter finds spin loops sooner, and wakes it
+  /// more often.
   static let interval: RawDuration = 4_000_000
 
   /// Each interruption comes after this many times the processor time of the last, so long computations see few.
@@ -31,13 +34,13 @@ final class Interrupter: Sendable {
 
   private let limit: RawDuration
   private let phase: Atomic<Phase> = Atomic(.stopped)
-  /// Counts the stops, but for the interruptions.
+  /// A counter that identifies the current computation; it grows at each stop of a thread that was no interruption.
   private let stretch: Atomic<Int> = Atomic(0)
-  /// The running thread in the lower half, and its process in the upper.
+  /// The IDs of the running thread, in the lower 32 bits, and of its process, in the upper.
   private let target: Atomic<Int> = Atomic(0)
   private let watch: Mutex<Watch> = Mutex(Watch())
 
-  /// One interruption comes when a thread reaches a limit of processor time.
+  /// Creates an interrupter whose last interruption comes when a thread has used `limit` of processor time.
   init(limit: RawDuration) {
     self.limit = limit
   }
@@ -54,7 +57,7 @@ final class Interrupter: Sendable {
     phase.store(.running, ordering: .releasing)
   }
 
-  /// Notes that it has stopped; returns whether it was sent SIGSTOP.
+  /// Notes that the resumed thread has stopped, and returns whether it was sent SIGSTOP meanwhile.
   func end() -> Bool {
     while true {
       let seen: Phase = phase.load(ordering: .acquiring)
@@ -69,7 +72,7 @@ final class Interrupter: Sendable {
     }
   }
 
-  /// Notes a stop that was no interruption.
+  /// Notes that the thread has stopped by itself, so that its processor time counts from zero again.
   func noteProgress() { stretch.wrappingAdd(1, ordering: .relaxed) }
 
   /// Brings the next interruption forward, but not so far that a long scan of memory would be seen at each.
@@ -79,10 +82,11 @@ final class Interrupter: Sendable {
     }
   }
 
-  /// Takes some processor time of the running thread off its account.
+  /// Leaves some processor time of the running thread out of what counts towards its next interruption.
   func excuse(_ time: RawDuration) { watch.withLock { $0.start? += time } }
 
-  /// Called by the watchdog's thread.
+  /// Sends SIGSTOP to the running thread if an interruption is due; the watchdog's thread calls this at each
+  /// `interval`.
   func look() {
     guard phase.load(ordering: .acquiring) == .running else { return }
     let (stretch, target) = (stretch.load(ordering: .relaxed), target.load(ordering: .relaxed))
@@ -103,6 +107,8 @@ final class Interrupter: Sendable {
     phase.store(isSame ? .signalled : .running, ordering: .releasing)
   }
 
+  /// Whether the running thread has computed long enough to be interrupted now.
+  ///
   /// A thread that is only at work in the kernel is left alone, since a signal could cut its call short.
   private func isDue(_ watch: inout Watch, process: pid_t) -> Bool {
     let (total, user) = (
@@ -117,7 +123,9 @@ final class Interrupter: Sendable {
     return true
   }
 
-  /// Only one thread of a process runs, so the clocks of the process are its own.
+  /// The real processor time of a process: in user mode, or with `isTotal` in the kernel too.
+  ///
+  /// Only one thread of a process runs at a time, so a difference of two readings is that thread's.
   static func time(of process: pid_t, isTotal: Bool) -> RawDuration {
     var time = timespec()
     clock_gettime(~process << 3 | (isTotal ? 2 : 1), &time)

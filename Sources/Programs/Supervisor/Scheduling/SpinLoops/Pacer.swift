@@ -3,8 +3,12 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Makes a busy thread spend the time that it owes, between two of its calls, while other threads go on.
+/// Makes a thread that never waits spend virtual time between two of its calls, while other threads go on.
+///
+/// `ThreadLoad` works out how much it owes.
 struct Pacer {
+  /// How long a busy goroutine is stalled so that Go preempts it.
+  ///
   /// Go's monitor looks every 10 ms, and preempts a goroutine that it has seen running twice.
   private static let goroutineSlice: Nanoseconds = .milliseconds(20)
   /// The most single steps spent on getting from Go's scheduler into a goroutine; each costs about a system call.
@@ -18,7 +22,7 @@ struct Pacer {
   private static let getCPU: Int? = (0..<callNumberLimit).first {
     CallTable.row(of: $0).name == "getcpu"
   }
-  /// By number: whether a call reads or writes.
+  /// For each system call number, whether the call reads or writes data.
   private static let transfers: [Bool] = (0..<callNumberLimit).map { number in
     CallTable.readingAndWriting.rows.contains { $0.number == number }
       || ["send", "recv"].contains(where: CallTable.row(of: number).name.hasPrefix)
@@ -27,7 +31,7 @@ struct Pacer {
   let kernel: SimulatedKernel
   let preemptor: Preemptor
 
-  /// Charges the call at which a thread has stopped; it is decided once the thread has paid.
+  /// Charges a thread for the call at which it has stopped, and stalls it before that call if it owes enough time.
   func charge(_ thread: TracedThread, for row: SystemCall, isPolling: Bool) {
     let isBatch: Bool = isPolling && !thread.load.trapsEachReading && thread.fastReadingsLeft < 0
     kernel.clock.spend(
@@ -42,7 +46,8 @@ struct Pacer {
     stall(thread, for: kernel.clock.varying(debt))
   }
 
-  /// Takes note of how the call of a thread was decided.
+  /// Updates a thread's load from how its call was decided: whether it waits, has rested, or has failed to reach a
+  /// peer.
   func observe(_ treatment: Treatment, of thread: TracedThread) {
     let hasWaited: Bool = thread.call?.hasWaited == true
     switch treatment {
@@ -71,7 +76,8 @@ struct Pacer {
     }
   }
 
-  /// Begins the turn of a thread whose call has been answered.
+  /// Begins the turn of a thread whose call has been answered, single-stepping it if a probe or a goroutine's stall is
+  /// due.
   func beginTurn(of thread: TracedThread) -> Preemptor.Outcome {
     guard !thread.load.probe.isActive else {
       return preemptor.stepping(thread) { stepper in
@@ -90,7 +96,9 @@ struct Pacer {
     return preemptor.stepping(thread, work: stallInGoroutine)
   }
 
-  /// Go's scheduler and collector make their calls where its monitor sees no goroutine to preempt.
+  /// Single-steps a busy Go thread until it is in a goroutine, and stalls it there so that Go's monitor preempts that.
+  ///
+  /// Go's scheduler and collector make their calls where the monitor sees no goroutine.
   private func stallInGoroutine(by stepper: Stepper) -> Preemptor.Outcome {
     stepper.thread.load.vainSearches += 1
     for _ in 0..<Self.mostStepsToGoroutine {
@@ -112,7 +120,9 @@ struct Pacer {
 }
 
 extension TracedThread {
-  /// False on a stack of Go's runtime, and nil if this is no thread of Go; see `Actor`.
+  /// Whether the thread runs a goroutine: false on a stack of Go's runtime, and nil if it is no thread of Go.
+  ///
+  /// `Actor` explains the fields that are read.
   fileprivate var isInGoroutine: Bool? {
     for case let record? in [read(registers.goroutineSlot), registers.goroutine] {
       guard let words: [Int] = read(4, at: Pointer(record)), words[0] < words[1] else { continue }

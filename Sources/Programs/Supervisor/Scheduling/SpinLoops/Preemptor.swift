@@ -1,21 +1,22 @@
 #if os(Linux)
 import Determinism
 
-/// Takes the processor from a thread that would keep it for ever, so that its node's clock and other threads go on.
+/// Preempts a thread that would keep the processor for ever, so that its node's clock and other threads go on.
 ///
-/// Real time only decides when a thread is looked at. A `SpinLoop` would never end, whenever it is seen, and its
-/// thread stops at a seeded instruction of it; so the run does not depend on that moment, unless the program uses a
-/// count of the laps. Any other computation is preempted only after the spin limit, wherever it then is.
+/// Real time only decides when a thread is inspected. A `SpinLoop` would never end, whenever it is seen, and its thread
+/// stops at a seeded instruction of it; so the run does not depend on that moment, unless the program uses a count of
+/// the iterations. Any other computation is preempted only after the spin limit, wherever it then is.
 struct Preemptor {
-  /// What it remembers about one thread.
+  /// What the preemptor remembers about one thread.
   struct ThreadState {
-    /// When its time slice ends, if it is preempted.
+    /// When the thread may run again, if it is preempted or stalled.
     fileprivate(set) var deadline: ProgramInstant?
-    /// The virtual time for which it has been preempted since it last waited.
+    /// The virtual time for which the thread has been preempted since it last waited.
     fileprivate var spent: Nanoseconds = .zero
-    /// Where it stands in a loop, if it was preempted in one.
+    /// The spin loop in which the thread was preempted, if any, and the index of its next instruction in that loop.
     fileprivate var spin: (loop: SpinLoop, lapIndex: Int)?
-    /// Until when it need not reach the spin limit again to be preempted.
+    /// Until this instant the thread is preempted at its next interruption, without having to reach the spin limit
+    /// again.
     fileprivate var slicedUntil: ProgramInstant = .distantPast
     /// When the thread's current turn began.
     fileprivate var start: ProgramInstant = .start
@@ -27,22 +28,29 @@ struct Preemptor {
     mutating func noteWait() { (deadline, spent) = (nil, .zero) }
   }
 
-  /// What has become of a thread that was looked at.
+  /// What happens to a thread after it was inspected or single-stepped.
   enum Outcome {
     case goesOn
-    /// It goes on, and is to be looked at again soon.
+    /// The thread may be in a spin loop; it goes on, and is to be interrupted again soon.
     case isSuspected
     case isPreempted
     case reports(Reaper.Report)
   }
 
-  /// A slice lasts as long as all before it, within these bounds: short spins end soon, and long ones cost little.
+  /// The bounds of how long a thread is preempted.
+  ///
+  /// Each slice lasts as long as all before it, so short spins end soon and long ones cost little.
   private static let slices: ClosedRange<Nanoseconds> =
     Nanoseconds.microseconds(50)...Nanoseconds.milliseconds(10)
+  /// How often in a row a loop that changes a counter must be seen before it is taken for a spin loop.
+  ///
   /// A scan of memory for a sentinel looks like a spin that counts, but not for long.
   private static let sightingsOfCounting: Int = 4
-  /// A turn ends after so many stops, or so much virtual time; sooner if it follows a slice without a wait.
+  /// A thread's turn ends after this many stops that take no turn, such as `stat`; the second applies if it has not
+  /// waited since it was last preempted.
   private static let (mostStops, mostStopsAgain): (Int, Int) = (50_000, 100)
+  /// For how long a thread that has reached the spin limit is preempted again without reaching it.
+  ///
   /// An interpreter's loop goes on after short waits for its lock or its compiler.
   private static let probation: Nanoseconds = .milliseconds(50)
   /// A turn ends at its next stop once it has taken this much virtual time, so that timers are not late by more.
@@ -60,7 +68,7 @@ struct Preemptor {
 
   private var limits: ProgramLimits { watchdog.limits }
 
-  /// Whether a thread keeps something else from happening.
+  /// Whether a thread that keeps running would keep a timer or another thread from acting, and so should be preempted.
   ///
   /// A Maelstrom node has no reason to compute beyond the spin limit, so it is left to the watchdog then.
   func starvesOthers(_ thread: TracedThread) -> Bool {
@@ -80,7 +88,8 @@ struct Preemptor {
     }
   }
 
-  /// Looks at a thread that has used some processor time since its last stop.
+  /// Inspects a thread that was interrupted after `time` of computing, and preempts it if it spins or has reached the
+  /// spin limit.
   func inspect(_ thread: TracedThread, after time: RawDuration) -> Outcome {
     guard starvesOthers(thread) else { return .goesOn }
     guard time < limits.spin, kernel.clock.now > thread.preemption.slicedUntil else {
@@ -105,7 +114,8 @@ struct Preemptor {
     }
   }
 
-  /// Counts a stop that takes no turn, such as `stat` or `rdtsc`; a loop of those ends after a fixed number.
+  /// Counts a stop that does not end the thread's turn, such as `stat` or `rdtsc`, and preempts a thread that loops on
+  /// those.
   func noteStop(of thread: TracedThread) -> Outcome {
     thread.preemption.stops += 1
     let state: ThreadState = thread.preemption
@@ -117,7 +127,7 @@ struct Preemptor {
     return preempt(thread, for: nextSlice(of: thread), saying: "in a loop of calls")
   }
 
-  /// Single-steps a thread, at no cost to its limits.
+  /// Lets `work` single-step a thread, without counting that against the program's limits on processor time.
   func stepping(_ thread: TracedThread, work: (Stepper) -> Outcome) -> Outcome {
     var outcome: Outcome = .goesOn
     let unexpected: Reaper.Report? = Stepper.stepping(thread, by: reaper) { stepper in
@@ -126,6 +136,8 @@ struct Preemptor {
     return unexpected.map(Outcome.reports) ?? outcome
   }
 
+  /// Steps a thread to a random instruction of its spin loop, and preempts it there.
+  ///
   /// The instruction is drawn anew for each slice, since the loop may hold a lock that another thread needs.
   private func preempt(by stepper: Stepper, in loop: SpinLoop, from lapIndex: Int) -> Outcome {
     let length: Int = loop.lap.count
@@ -155,10 +167,10 @@ struct Preemptor {
 }
 
 extension TracedThread {
-  /// Whether Linux would call it running: it waits for nothing but the processor.
+  /// Whether Linux would call the thread running: it waits for nothing but the processor.
   var isRunning: Bool { isRunnable || preemption.deadline != nil }
 
-  /// Keeps it from running, as if other work had its processor.
+  /// Keeps the thread from running until a deadline, as if other work had its processor.
   func stall(until deadline: ProgramInstant) {
     (preemption.deadline, isRunnable) = (deadline, false)
   }

@@ -1,22 +1,22 @@
 #if os(Linux)
-/// A loop that its thread cannot leave by itself, as single steps have shown it.
+/// A loop that its thread cannot leave by itself, as single-stepping has shown.
 ///
-/// Every lap takes the same path, and every instruction finds the same condition. A loop that counts toward a bound
-/// is no such loop: the condition of its comparison changes from lap to lap.
+/// Every lap (iteration) takes the same path, and every instruction finds the same condition. A loop that counts toward
+/// a bound is no such loop: the condition of its comparison changes from lap to lap.
 struct SpinLoop {
-  /// What must be the same in each lap.
+  /// One instruction of a loop, with what must be the same for it in each iteration.
   struct Step: Equatable {
     let address: Int
-    /// See `Instruction.condition`.
+    /// A summary of the values that the instruction compares or branches on; see `Instruction.condition`.
     let condition: Int
   }
 
-  /// One lap, from a start that does not depend on where the thread was interrupted.
+  /// The instructions of one iteration, from a start that does not depend on where the thread was interrupted.
   let lap: [Step]
   /// Whether the loop changes anything, so that the program could tell how many laps it has run.
   let isCounting: Bool
 
-  /// Takes a lap that begins anywhere; also returns where in the loop that is.
+  /// Makes a loop from one iteration that begins at any instruction; also returns that instruction's index in the loop.
   static func from(lap: [Step], isCounting: Bool) -> (loop: SpinLoop, lapIndex: Int) {
     assert(!lap.isEmpty, "a loop has an instruction")
     let lowest: Int? = lap.map(\.address).min()

@@ -3,15 +3,18 @@ import OrreryLinux
 
 /// Finds out by single steps whether a thread is in a `SpinLoop`.
 struct SpinSearch {
-  /// A loop, where in it the thread now stands, and what its laps leave unchanged.
+  /// A spin loop that was found, with the index of the thread's next instruction in it and the registers that it leaves
+  /// unchanged.
   struct Sighting {
     let loop: SpinLoop
     let lapIndex: Int
-    /// The general registers at the start of the loop; nil for one that counts.
+    /// The general registers at the start of the loop, with nil for each one that changes between iterations.
     let steadyRegisters: [Int?]
   }
 
-  /// So many steps and laps must repeat; parity alone can stay the same for some laps.
+  /// The least numbers of instructions and of iterations that must repeat for a loop to count as spinning.
+  ///
+  /// Fewer could deceive, since the flags of a comparison may stay the same for some iterations.
   private static let (leastSteps, leastLaps): (Int, Int) = (128, 4)
 
   private let stepper: Stepper
@@ -19,7 +22,8 @@ struct SpinSearch {
   private var addresses: Period<Int> = Period()
   private var registers: [Registers] = []
 
-  /// Nil if the thread is in no such loop with a lap of at most so many instructions.
+  /// Single-steps a thread to find the spin loop that it is in; nil if there is none of at most `longestLap`
+  /// instructions.
   static func run(_ stepper: Stepper, longestLap: Int) -> Sighting? {
     var search = SpinSearch(stepper: stepper)
     return search.recordLaps(ofAtMost: longestLap) ? search.sighting() : nil
@@ -59,7 +63,9 @@ struct SpinSearch {
     return Sighting(loop: loop, lapIndex: lapIndex, steadyRegisters: steady)
   }
 
-  /// Runs two more laps; a comparison of floating-point numbers sets the same flags until it ends its loop.
+  /// Runs two more iterations, and returns whether the floating-point registers repeat too.
+  ///
+  /// A comparison of floating-point numbers sets the same flags until it ends its loop.
   private func keepsFloatingRegisters(in loop: SpinLoop, from lapIndex: Int) -> Bool {
     var states: [[UInt8]] = []
     for count in 0..<2 * loop.lap.count {

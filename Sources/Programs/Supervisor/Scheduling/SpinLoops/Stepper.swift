@@ -7,15 +7,15 @@ final class Stepper {
   /// An arm64 store-exclusive that has not come this many instructions after its load is no longer waited for.
   private static let longestExclusivePair: Int = 32
 
-  /// What the thread has reported in place of the end of a step; the tracer has to take it from there.
+  /// The stop or death that the thread reported instead of finishing a single step; the tracer has to handle it.
   private(set) var unexpected: Reaper.Report?
   private(set) var steps: Int64 = 0
 
   let thread: TracedThread
   private let reaper: Reaper
-  /// By address; only ever looked up.
+  /// The instructions that have been decoded, by address; the dictionary is never iterated.
   private var decoded: [Int: Instruction] = [:]
-  /// The address of the last exclusive load, until its store; no other thread runs in between.
+  /// The address of the last arm64 load-exclusive whose store has yet to come; no other thread runs in between.
   private var monitored: Int?
 
   private init(_ thread: TracedThread, reaper: Reaper) {
@@ -38,7 +38,7 @@ final class Stepper {
     return stepper.unexpected
   }
 
-  /// The instruction that comes next; nil if it may not be stepped over.
+  /// The thread's next instruction; nil if it must not be single-stepped, as a system call must not.
   var next: Instruction? {
     let address: Int = thread.registers.instruction
     guard unexpected == nil, let found = decoded[address] ?? thread.instruction(at: address) else {
@@ -73,12 +73,14 @@ final class Stepper {
     return true
   }
 
-  /// The same, but an exclusive pair is crossed whole.
+  /// Executes the next instruction, and if that is an arm64 load-exclusive, all instructions through its store.
   func stepAtomically() {
     _ = (0..<Self.longestExclusivePair).allSatisfy { _ in step() && monitored != nil }
   }
 
-  /// False if it is left to the processor, which then fails a store or raises a signal.
+  /// Carries out an arm64 exclusive load or store in software, since a single step would make the store fail.
+  ///
+  /// Returns false if it is left to the processor, which then fails the store or raises a signal.
   private func emulate(_ access: ExclusiveAccess) -> Bool {
     let (pointer, before): (Pointer<UInt8>, Int?) = (Pointer(access.address), monitored.take())
     if let stored = access.stored {
@@ -93,7 +95,7 @@ final class Stepper {
     return true
   }
 
-  /// Takes some steps from a place in a loop; false as soon as the thread leaves it.
+  /// Single-steps a thread from an instruction of a loop, and returns false as soon as it leaves the loop.
   func follow(_ loop: SpinLoop, from lapIndex: Int, steps: Int) -> Bool {
     (1..<steps + 1).allSatisfy { step() && position == loop.lap[(lapIndex + $0) % loop.lap.count] }
   }

@@ -4,10 +4,10 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// A context of Linux's asynchronous I/O.
+/// The state of one context of Linux's asynchronous I/O, which `io_setup` creates.
 final class AsyncContext: @unchecked Sendable {
   let capacity: Int
-  /// How many requests wait for a sync.
+  /// How many submitted requests still wait for their sync.
   var pending: Int = 0
   var events: [AsyncEvent] = []
 
@@ -16,18 +16,20 @@ final class AsyncContext: @unchecked Sendable {
   }
 }
 
-/// `io_setup` and its kin.
+/// Handles Linux's asynchronous I/O: `io_setup`, `io_submit`, `io_getevents` and `io_destroy`.
 ///
 /// A request reads or writes when it is submitted, and one that syncs ends with its sync.
 struct AsyncCalls: ServerCallHandler {
-  /// `aio-max-nr`.
+  /// The largest capacity that `io_setup` accepts, which is Linux's default `aio-max-nr`.
   private static let mostEvents: UInt32 = 65_536
   /// `RWF_DSYNC`, `RWF_SYNC` and `RWF_APPEND`.
   private static let (syncsData, syncsAll, appends): (Int32, Int32, Int32) = (0x2, 0x4, 0x10)
 
   let call: CallContext
 
-  /// Libraries look for a ring at the address of a context; an empty page makes them use the calls.
+  /// Handles `io_setup` by mapping an empty page, whose address identifies the new context.
+  ///
+  /// Libraries look for a ring of events there; an empty page makes them use the calls.
   func setUp(capacity: UInt32, into pointer: Pointer<Int>) -> Treatment {
     guard let given = thread.read(pointer) else { return .failure(EFAULT) }
     guard given == 0, capacity > 0 else { return .failure(EINVAL) }
@@ -84,7 +86,9 @@ struct AsyncCalls: ServerCallHandler {
     return .answer(events.count)
   }
 
-  /// Returns the errno of a request that is not accepted; any other result goes into its event.
+  /// Carries out one submitted request, and returns an errno if it is not accepted, or zero.
+  ///
+  /// Any other result goes into its event.
   private func begin(at pointer: Pointer<AsyncRequest>, in context: AsyncContext) -> Int32 {
     guard let request = thread.read(pointer) else { return EFAULT }
     guard let copy = try? process.copy(of: request.descriptor) else { return EBADF }
@@ -147,7 +151,8 @@ struct AsyncCalls: ServerCallHandler {
     copy.flags & O_APPEND != 0 || request.transferFlags & Self.appends != 0
   }
 
-  /// Nil if the request needs no sync, or its file is on no disk.
+  /// Begins the simulated sync that an asynchronous request asks for; nil if it needs none, or its file is on no
+  /// simulated disk.
   private func sync(
     after request: AsyncRequest, of file: DiskFile?, through copy: Descriptor, count: Int
   )

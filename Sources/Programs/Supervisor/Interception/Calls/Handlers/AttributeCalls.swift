@@ -3,14 +3,15 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// Keeps the `FileAttributes` of a real server's files: the calls that set them, and what other calls do to them.
+/// Maintains the virtual owners and times of a real server's files: the calls that set them, and the effects of other
+/// calls.
 struct AttributeCalls: ServerCallHandler {
-  /// Where packages keep the files of their own users.
+  /// The folders in which installed packages keep files that belong to their own system users.
   private static let ownedFolders: [String] = ["/var/", "/etc/", "/srv/", "/opt/"]
 
   let call: CallContext
 
-  /// Like Linux's, the clock of files is coarser than the one that programs read.
+  /// The time to stamp on a file now; as on Linux, it is coarser than the clock that programs read.
   private var now: RawInstant { kernel.clock.epoch + host.disk.time.wall }
 
   private var ownIdentity: FileAttributes.Owner {
@@ -18,7 +19,9 @@ struct AttributeCalls: ServerCallHandler {
     return FileAttributes.Owner(user: own.users.files, group: own.groups.files)
   }
 
-  /// Installed files keep their time of change: Python and Java compare it with that in their caches.
+  /// The virtual owner and times of a file.
+  ///
+  /// Installed files keep their real modification time, since Python and Java compare it with that in their caches.
   func attributes(of target: Location.File) -> FileAttributes {
     let real: stat = target.status
     guard let file = host.file(real) else {
@@ -40,7 +43,9 @@ struct AttributeCalls: ServerCallHandler {
     return known
   }
 
-  /// A file of the run whose owner is unknown, such as one that `setup` has made, belongs to the caller.
+  /// The owner that `stat` shows for a file.
+  ///
+  /// One that the run has made and whose owner is unknown, as after `setup`, belongs to the caller.
   func owner(of target: Location.File, known: FileAttributes.Owner?) -> FileAttributes.Owner {
     if let owner = known ?? packagedOwner(of: target) { return owner }
     // Git refuses a repository that belongs to another user.
@@ -50,7 +55,7 @@ struct AttributeCalls: ServerCallHandler {
     return isOwn ? ownIdentity : FileAttributes.Owner(user: 0, group: 0)
   }
 
-  /// The system user that a package has given the same path on the machine; start scripts check it.
+  /// The owner that the image, or a package on this machine, has given a file's path; start scripts check it.
   private func packagedOwner(of target: Location.File) -> FileAttributes.Owner? {
     if let container = host.container { return target.location.resolved.flatMap(container.owner) }
     var status = stat()
@@ -74,7 +79,7 @@ struct AttributeCalls: ServerCallHandler {
     (file.attributes, file.modified) = (attributes, attributes.modified - kernel.clock.epoch)
   }
 
-  /// Notes a change of a file's inode.
+  /// Applies a change to a file's virtual attributes, and sets its ctime to now.
   private func change(_ target: Location.File?, by work: (inout FileAttributes) -> Void = { _ in })
   {
     guard let target else { return }
@@ -84,7 +89,7 @@ struct AttributeCalls: ServerCallHandler {
     store(new, for: target)
   }
 
-  /// Notes a change of its contents.
+  /// Sets a file's virtual mtime and ctime to now, after a change of its contents.
   private func modify(_ target: Location.File?) { change(target) { $0.modified = now } }
 }
 
@@ -96,7 +101,8 @@ extension AttributeCalls {
       otherwise: { journaling(part, of: path) { real } })
   }
 
-  /// Lets a power loss undo what a treatment does to an inode on the disk.
+  /// Journals the change of an attribute that `treat` makes to a file on the simulated disk, so that a power loss can
+  /// undo it.
   private func journaling(_ part: String, of path: Location, by treat: () -> Treatment) -> Treatment
   {
     guard let status = path.file?.status, let (disk, file) = host.journaled(status) else {
@@ -107,12 +113,12 @@ extension AttributeCalls {
     return treat().onSuccess(change.finish)
   }
 
-  /// The same, and moves the time of change.
+  /// Journals the change of an attribute that `treat` makes, and sets the file's ctime if it succeeds.
   func changing(_ part: String, of path: Location, by treat: () -> Treatment) -> Treatment {
     journaling(part, of: path, by: treat).onSuccess { _ in change(path.file) }
   }
 
-  /// `chown` and its kin.
+  /// Handles `chown` and its variants, which change only the virtual owner.
   func setOwner(of path: Location, user: CallContext.Slot, group: CallContext.Slot) -> Treatment {
     let real: Treatment = .rewrite(arguments: [user.index: -1, group.index: -1]) { result in
       guard result == 0, let target = path.file else { return result }
@@ -131,12 +137,12 @@ extension AttributeCalls {
     return decide(path, changing: "owner", as: real)
   }
 
-  /// `chmod` and its kin.
+  /// Handles `chmod` and its variants, which the real kernel executes.
   func setMode(of path: Location) -> Treatment {
     decide(path, changing: "mode", as: Treatment.execute.onSuccess { _ in change(path.file) })
   }
 
-  /// `utimensat`, and with microseconds `utimes` and `futimesat`.
+  /// Handles `utimensat`, and with microseconds `utimes` and `futimesat`.
   func setTimes<Format: TimeFormat>(of path: Location, to given: Pointer<Format>) -> Treatment {
     let times: [RawInstant?]? = (given.isNull ? nil : thread.read(2, at: given))?.map { time in
       guard time.fraction != FileTimes.omitted else { return nil }
@@ -147,7 +153,7 @@ extension AttributeCalls {
     return setTimes(of: path, access: both[0], modification: both[1])
   }
 
-  /// `utime`.
+  /// Handles `utime`, whose times are whole seconds.
   func setTimes(of path: Location, toSeconds given: Pointer<Int64>) -> Treatment {
     let times: [RawInstant]? = (given.isNull ? nil : thread.read(2, at: given))?.map {
       FileAttributes.time(seconds: $0, nanoseconds: 0)
@@ -169,7 +175,7 @@ extension AttributeCalls {
   }
 }
 
-/// What other calls do to attributes, if the treatment that their own handler has chosen succeeds.
+/// The effects that other calls have on files' owners and times, which apply if those calls succeed.
 extension AttributeCalls {
   func noteWrite(through number: Int32) {
     guard let copy = try? process.copy(of: number), case let status = copy.status, status.isRegular,
@@ -190,7 +196,8 @@ extension AttributeCalls {
     treatment.onSuccess { _ in noteMade(path.file, in: path.folder) }
   }
 
-  /// A call that links, unlinks or renames changes the file of its first path, and the folders of some paths.
+  /// Extends the treatment of a link, unlink or rename so that it updates the times of the file and of the folders
+  /// involved.
   func naming(_ path: Location, in folders: [Location], after treatment: Treatment) -> Treatment {
     let file: Location.File? = path.file
     let parents: [Location.File] = folders.compactMap(\.folder)

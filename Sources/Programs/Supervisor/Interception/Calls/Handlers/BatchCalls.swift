@@ -2,9 +2,10 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// `sendmmsg` and `recvmmsg`, as a row of single calls; an error is reported only if it meets the first.
+/// Handles `sendmmsg` and `recvmmsg` as a series of single calls; an error is reported only if it hits the first
+/// message.
 struct BatchCalls: ServerCallHandler {
-  /// `MSG_WAITFORONE`.
+  /// The flag `MSG_WAITFORONE`, with which `recvmmsg` waits only for the first message.
   private static let waitsForOne: Int = 0x1_0000
 
   let call: CallContext
@@ -17,7 +18,7 @@ struct BatchCalls: ServerCallHandler {
     thread.write(UInt32(length), to: list.advanced(by: index).field(\.length))
   }
 
-  /// Only the first message waits for room.
+  /// Handles `sendmmsg`, in which only the first message waits for room.
   func send(through number: Int32, list: Pointer<BatchEntry>, count: UInt32, flags: Int)
     -> Treatment
   {
@@ -41,7 +42,9 @@ struct BatchCalls: ServerCallHandler {
     return .answer(count)
   }
 
-  /// With a timeout only the first message is waited for; Linux too looks at it only after a message.
+  /// Handles `recvmmsg`.
+  ///
+  /// With a timeout it waits only for the first message; Linux too checks the timeout only after a message.
   func receive(
     from number: Int32, list: Pointer<BatchEntry>, count: UInt32, flags: Int,
     timeout: Pointer<TimeSpec>
@@ -72,7 +75,9 @@ struct BatchCalls: ServerCallHandler {
     return .answer(count)
   }
 
-  /// On a Unix socket the first message is decided as a single one, and the kernel adds the plain ones that follow.
+  /// Handles `sendmmsg` or `recvmmsg` on a real Unix socket.
+  ///
+  /// The first message is decided like a single call, and the real kernel adds those that follow without control data.
   private func forward(
     _ number: Int32, list: Pointer<BatchEntry>, count: Int, flags: Int, isSending: Bool
   ) -> Treatment {

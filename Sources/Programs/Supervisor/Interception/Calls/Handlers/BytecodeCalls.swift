@@ -8,23 +8,24 @@ import OrreryPlatform
 /// Compiling leaves another heap than loading does, and so do two valid files for one source. A run is therefore the
 /// same everywhere only if Python always loads, and always the same bytes.
 struct BytecodeCalls: ServerCallHandler {
-  /// What running Python and pytest natively leaves in a project; nodes get no copy, and find none in a listing.
+  /// The folders that running Python and pytest natively leaves in a project; nodes get no copy, and do not see them in
+  /// listings.
   static let leftovers: [String] = ["__pycache__", ".pytest_cache"]
   private static let largestSource: Int = 64 << 20
 
   /// The parts of a path such as `app/__pycache__/shop.cpython-311.opt-1.pyc`.
   private struct Name {
     let source: String
-    /// From `.cpython` on.
+    /// The end of the file's name, from `.cpython` on.
     let suffix: String
-    /// What follows the version.
+    /// What follows the Python version in the name, such as `.opt-1.pyc`.
     let variant: Substring
 
     var isOfPytest: Bool { variant.hasPrefix("-pytest-") }
-    /// Other import hooks have variants of their own.
+    /// Whether the file is one that Python or pytest writes; other import hooks have variants of their own.
     var isKnown: Bool { isOfPytest || [".pyc", ".opt-1.pyc", ".opt-2.pyc"].contains(variant) }
 
-    /// Nil for any other path, and before Python 3.7.
+    /// Parses the path of a `.pyc` in `__pycache__`; nil for any other path, and before Python 3.7.
     init?(_ path: String) {
       let (cache, tag): (String, String) = ("__pycache__", ".cpython-3")
       guard path.hasSuffix(".pyc"), case let folder = FileTree.folder(of: path),
@@ -41,7 +42,10 @@ struct BytecodeCalls: ServerCallHandler {
 
   let call: CallContext
 
-  /// Decides `open` for reading, whose path is at an address; nil if the real file will do.
+  /// Decides an `open` of a `.pyc` for reading, by giving the program freshly compiled bytecode; nil if the real file
+  /// will do.
+  ///
+  /// `address` is that of the path in the program's memory.
   func open(_ path: Location, at address: Int, flags: Int32) -> Treatment? {
     guard let text = path.text, let name = Name(text) else { return nil }
     kernel.bytecode.noteImport(of: name.source)
@@ -71,7 +75,7 @@ struct BytecodeCalls: ServerCallHandler {
     }
   }
 
-  /// Whether a `.pyc` is the same in every run, and either has a hash or the time and size of its source.
+  /// Whether an existing `.pyc` can be used: it is the same in every run, and has a hash or its source's time and size.
   private func isValid(_ path: Location, for stamp: [UInt8]) -> Bool {
     guard let file = path.file, !isLeftover(file),
       let head = path.resolved.flatMap(kernel.view.reading)?.bytes(at: 0, count: 16),
@@ -80,7 +84,7 @@ struct BytecodeCalls: ServerCallHandler {
     return head[4] != 0 || Array(head[8...]) == stamp
   }
 
-  /// Whether it may come from a native run; what is in an image or in `/usr` was put there with its package.
+  /// Whether a file may be left over from a run outside Orrery; what is in an image or in `/usr` came with its package.
   private func isLeftover(_ file: Location.File) -> Bool {
     guard let path = file.location.resolved else { return false }
     let isOfPackage: Bool =
@@ -89,13 +93,14 @@ struct BytecodeCalls: ServerCallHandler {
     return !isOfPackage && !file.isMadeByRun
   }
 
-  /// Whether a listing leaves out an entry.
+  /// Whether a directory listing leaves out an entry, as it does Python's caches from runs outside Orrery.
   func hides(_ name: String, in folder: @autoclosure () -> String) -> Bool {
     Self.leftovers.contains(name)
       && Location("\(folder())/\(name)", follows: false, in: call).file.map(isLeftover) == true
   }
 
-  /// Call before a folder of the layer is removed, which must succeed if it looks empty.
+  /// Empties a folder of the node's overlay that has only hidden caches, so that removing it succeeds as the program
+  /// expects.
   func clearIfOnlyHidden(_ path: Location) {
     guard let folder = path.layerPath, path.file?.status.isDirectory == true,
       case let names = FileTree.names(in: thread.real(folder)),

@@ -3,7 +3,7 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Clocks and sleeps.
+/// Handles the calls that read a clock or sleep, on virtual time.
 struct ClockCalls: CallHandler {
   /// With `timer_slack`, this many sleeps in a row still take exactly their time.
   private static let exactSleeps: Int = 2
@@ -31,7 +31,7 @@ struct ClockCalls: CallHandler {
     return answer(Int(seconds), writing: seconds, to: time)
   }
 
-  /// With `timer_slack`, a process that only sleeps oversleeps more each time, up to a millisecond.
+  /// Returns how long a sleep really lasts: with `timer_slack`, a process that only sleeps oversleeps more each time.
   ///
   /// Go's monitor thread sleeps for 20 µs fifty times whenever its program falls idle.
   private func stretched(_ span: RawDuration) -> RawDuration {

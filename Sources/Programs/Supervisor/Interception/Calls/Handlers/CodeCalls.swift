@@ -2,11 +2,11 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The call that loads a library's code.
+/// Handles `mmap`, by which a library's code is loaded and then gets its patches and breakpoints.
 struct CodeCalls: CallHandler {
   let call: CallContext
 
-  /// An `mmap` that is large, or has `PROT_EXEC` or `MAP_SHARED`.
+  /// Handles an `mmap` that is large, or has `PROT_EXEC` or `MAP_SHARED`; others are not trapped.
   func map(
     _ number: Int32, from offset: Int, near hint: Int, count: Int, protection: Int32, flags: Int32
   )

@@ -2,7 +2,8 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Orrery's own option of `prctl`, by which a test runner stops the clock and reaches the `TestConsole`.
+/// Handles Orrery's own option of `prctl`, by which a test runner stops the clock and uses Orrery's terminal for a
+/// debugger.
 ///
 /// The call takes no virtual time and no draw, so a run with a console is the run without one.
 struct ConsoleCalls: CallHandler {
@@ -10,7 +11,7 @@ struct ConsoleCalls: CallHandler {
     case query, stopClock, startClock, write, read
   }
 
-  /// "ORRY"; it has a bit for which the filter traps `prctl`.
+  /// The number of Orrery's `prctl` option, "ORRY" in ASCII; it has one of the bits for which the filter traps `prctl`.
   static let option: Int32 = 0x4f52_5259
 
   let call: CallContext
@@ -38,7 +39,9 @@ struct ConsoleCalls: CallHandler {
     }
   }
 
-  /// Serves the read that follows a `DebuggerPrompt`; a daemon's stdin may be `/dev/null` under any number.
+  /// Answers the read by which Python's debugger gets a command after its prompt; nil for any other read.
+  ///
+  /// A daemon's stdin may be `/dev/null` under any descriptor.
   func answerDebugger(_ access: FileAccess, of file: any OpenFile) -> Treatment? {
     guard case .buffer(let buffer) = access.transfer, buffer.length > 0, !file.isSocket,
       access.number == STDIN_FILENO || file is PlainFile, let host = kernel.host,

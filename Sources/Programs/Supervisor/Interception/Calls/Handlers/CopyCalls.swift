@@ -8,14 +8,14 @@ import OrreryTCP
 /// We move the bytes ourselves, so that the simulated sockets, disk and outputs see them. The source gives up
 /// only what the target has taken, so a call that has to wait leaves nothing half done.
 struct CopyCalls: ServerCallHandler {
-  /// `SPLICE_F_NONBLOCK`.
+  /// The flag `SPLICE_F_NONBLOCK`.
   static let withoutWaiting: Int = 2
-  /// The most that one call copies into a file, and into anything else.
+  /// The most bytes that one call copies into a regular file, and into a pipe or socket.
   static let most: (ofFile: Int, ofStream: Int) = (1 << 26, 1 << 18)
 
   let call: CallContext
 
-  /// The two ends of a call, which must be open for reading and for writing, for the rest of its handler.
+  /// Checks that a copy's source is open for reading and its target for writing, and passes both to `decide`.
   private func withEnds(
     from input: (number: Int32, offset: Pointer<Int>),
     to output: (number: Int32, offset: Pointer<Int>),
@@ -72,7 +72,7 @@ struct CopyCalls: ServerCallHandler {
     }
   }
 
-  /// `copy_file_range`; it works between any two file systems, whichever the machine has.
+  /// Handles `copy_file_range`, which here works between any two file systems, whichever the machine has.
   func copyRange(
     from input: (number: Int32, offset: Pointer<Int>),
     to output: (number: Int32, offset: Pointer<Int>),
@@ -137,7 +137,7 @@ struct CopyCalls: ServerCallHandler {
     }
   }
 
-  /// What becomes of a call whose source has nothing.
+  /// Decides a copy whose source has no bytes: it waits, fails with `EAGAIN`, or returns zero at the end of the file.
   private func awaitBytes(from source: CopyEnd, pipesWait: Bool) -> Treatment {
     if let file = source.socket {
       return SocketTransfers(call).awaitData(on: file, room: 1, mayWait: file.isBlocking)

@@ -5,7 +5,7 @@ import OrreryPlatform
 
 /// The calls that create, copy, lock and close descriptors.
 struct DescriptorCalls: CallHandler {
-  /// `CLOSE_RANGE_UNSHARE`.
+  /// The flag `CLOSE_RANGE_UNSHARE`, with which `close_range` first gives the process a descriptor table of its own.
   private static let unsharesFirst: Int = 2
 
   let call: CallContext
@@ -50,7 +50,7 @@ struct DescriptorCalls: CallHandler {
     return Treatment.execute.onSuccess { process.files[Int32($0)] = file }
   }
 
-  /// `fcntl`.
+  /// Handles `fcntl`, following the commands that affect simulated files and leaving the others to the real kernel.
   func control(_ number: Int32, command: Int32, argument: Int32) -> Treatment {
     if let treatment = OwnerCalls(call).control(number, command: command, argument: call[2]) {
       return treatment
@@ -77,9 +77,9 @@ struct DescriptorCalls: CallHandler {
     return command == F_DUPFD || command == F_DUPFD_CLOEXEC ? duplicate(number) : .execute
   }
 
-  /// Lets the program create a placeholder in place of the file that it asks for.
+  /// Creates a simulated file, by making the program call `eventfd2` for a real descriptor that stands for it.
   ///
-  /// `eventfd2` has the flags of `timerfd_create` and `signalfd4`.
+  /// `eventfd2` takes the same flags as `timerfd_create` and `signalfd4`.
   func create(flags: Int, by make: @escaping (Placeholder) -> any SimulatedFile) -> Treatment {
     guard Int32(truncatingIfNeeded: flags) & ~(O_CLOEXEC | O_NONBLOCK) == 0 else {
       return .failure(EINVAL)
@@ -92,7 +92,9 @@ struct DescriptorCalls: CallHandler {
     }
   }
 
-  /// A lock belongs to the open file, so we can take it through our copy, without waiting.
+  /// Handles `flock`.
+  ///
+  /// The lock belongs to the open file, so the supervisor takes it through its own duplicate, without blocking.
   func lock(_ number: Int32, operation: Int32) -> Treatment {
     guard let copy = try? process.copy(of: number) else { return .execute }
     kernel.host?.localState.note(locking: call.location(of: number).whole)

@@ -5,12 +5,12 @@ import OrreryPlatform
 
 /// The calls that sync and resize a node's files, which its `NodeDisk` must see.
 struct DiskCalls: ServerCallHandler {
-  /// That of ext4.
+  /// The largest size of a file in bytes, which is that of ext4.
   static let largestFile: Int = 1 << 44 - FileBlocks.size
 
   let call: CallContext
 
-  /// `fsync`, or without the inode `fdatasync`.
+  /// Handles `fsync`, or `fdatasync` if `withInode` is false.
   func sync(_ number: Int32, withInode: Bool) -> Treatment {
     sync {
       guard let file = file(number), let copy = try? process.copy(of: number),
@@ -22,7 +22,8 @@ struct DiskCalls: ServerCallHandler {
 
   func syncEverything() -> Treatment { sync { beginSync(of: .everything, on: host.disks) } }
 
-  /// Decides a call that may begin a sync once the world has caught up, and then waits for its end.
+  /// Decides a call that syncs: `begin` starts the sync once the simulation's time has caught up, and the thread then
+  /// waits for its end.
   func sync(by begin: () -> Treatment) -> Treatment {
     guard thread.call?.sync == nil else { return awaitSync() }
     return clock.maySend ? begin() : .postpone
@@ -36,13 +37,13 @@ struct DiskCalls: ServerCallHandler {
     return awaitSync()
   }
 
-  /// No signal ends this wait.
+  /// Holds the thread until its sync has ended, and then answers with the result; no signal ends this wait.
   func awaitSync() -> Treatment {
     guard let error = thread.call?.sync?.error else { return .hold(.change) }
     return error == 0 ? .answer(thread.call?.progress ?? 0) : .failure(error)
   }
 
-  /// `truncate` and `ftruncate`.
+  /// Handles `truncate` and `ftruncate`.
   func truncate(_ path: Location, to size: Int) -> Treatment {
     path.decide(
       inProc: { _ in path.isDescriptor ? .execute : .failure(EACCES) },
@@ -69,7 +70,9 @@ struct DiskCalls: ServerCallHandler {
     return AttributeCalls(call).modifying(path, after: treatment ?? .execute)
   }
 
-  /// The real file only gets a hole, so that `fallocate` acts alike on every file system.
+  /// Handles `fallocate` on the simulated disk.
+  ///
+  /// The real file only gets a hole, so that the call acts alike on every file system.
   private func allocate(in file: DiskFile, mode: Int32, from offset: Int, count: Int) -> Treatment {
     guard file.copy.flags & O_ACCMODE != O_RDONLY else { return .execute }
     guard offset >= 0, count > 0 else { return .failure(EINVAL) }
@@ -90,7 +93,7 @@ struct DiskCalls: ServerCallHandler {
     return .answer(result)
   }
 
-  /// The program's `RLIMIT_FSIZE`, which the kernel does not apply to what we do in its place.
+  /// The program's `RLIMIT_FSIZE`, which the real kernel does not apply to writes that the supervisor makes for it.
   var sizeLimit: Int {
     var limit: rlimit = rlimit(rlim_cur: .max, rlim_max: .max)
     withUnsafeMutablePointer(to: &limit) {

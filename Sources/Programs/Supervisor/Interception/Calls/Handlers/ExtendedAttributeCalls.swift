@@ -3,9 +3,9 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// `setxattr` and its kin.
+/// Handles `setxattr` and the other calls on extended attributes.
 ///
-/// The disk keeps the attributes of its files; ACLs and those of other files are real.
+/// The simulated disk keeps the attributes of its files; ACLs and the attributes of other files are real.
 struct ExtendedAttributeCalls: ServerCallHandler {
   private enum Namespace: String, CaseIterable {
     case user = "user.", trusted = "trusted.", security = "security.", system = "system."
@@ -90,7 +90,8 @@ struct ExtendedAttributeCalls: ServerCallHandler {
     }
   }
 
-  /// `work` gets the name of the attribute, and returns an errno.
+  /// Decides a call that sets or removes an extended attribute; `work` makes the change for its name, and returns an
+  /// errno or zero.
   private func change(
     _ name: Pointer<UInt8>, of path: Location, by work: (DataFile, [UInt8]) -> Int32
   ) -> Treatment {
@@ -114,7 +115,7 @@ struct ExtendedAttributeCalls: ServerCallHandler {
     }
   }
 
-  /// Nil unless the file is on the disk; the real call finds what is wrong with a path or descriptor.
+  /// The file on the simulated disk that a location names; nil for any other, whose errors the real call then reports.
   private func target(at path: Location) -> Target? {
     if path.text == "" {
       guard path.isDescriptor, let handle = path.handle, handle.flags & Linux.pathOnly == 0 else {
@@ -141,7 +142,7 @@ struct ExtendedAttributeCalls: ServerCallHandler {
     Namespace(of: name) != .trusted || credentials.can(.administer)
   }
 
-  /// A buffer without room asks for the size.
+  /// Answers with bytes in the program's buffer, or only with their count if the buffer's length is zero.
   private func fill(_ buffer: IOVector, with bytes: [UInt8]) -> Treatment {
     guard buffer.length != 0 else { return .answer(bytes.count) }
     guard bytes.count <= UInt(bitPattern: buffer.length) else { return .failure(ERANGE) }

@@ -33,7 +33,9 @@ struct FutexCalls: CallHandler {
     operation == .lock || flags & Operation.isOnWallClock != 0 ? .wall : .monotonic
   }
 
-  /// Such a call is immediate: a lock must see the word that the program has just seen.
+  /// Whether the operation takes a priority-inheritance lock.
+  ///
+  /// Such a call is decided at once, since it must see the word that the program has just seen.
   var takesLock: Bool { operation == .lock || operation == .tryLock || operation == .lockOnClock }
 
   func decide() -> Treatment {
@@ -59,14 +61,15 @@ struct FutexCalls: CallHandler {
     queues.wake(count, on: futex(word), of: thread, mask: mask)
   }
 
-  /// Holds the thread at the place in the queue that it has, or else at the end.
+  /// Holds the thread in the futex's queue: where it already is, or else at the end.
   private func stayQueued(mask: UInt32) -> Treatment {
     guard thread.wait == .nothing else { return .hold(thread.wait) }
     return .hold(
       queues.enqueue(on: futex(word), mask: mask, expecting: value, takesLock: takesLock))
   }
 
-  /// `origin` is the reading of the clock that the timeout refers to, or zero if it is relative.
+  /// Handles `FUTEX_WAIT` and `FUTEX_WAIT_BITSET`; `origin` is the clock's reading for an absolute timeout, and zero
+  /// for a relative one.
   private func wait(mask: UInt32, since origin: RawInstant) -> Treatment {
     guard thread.wait != .nothing || thread.read(word) == value else { return .failure(EAGAIN) }
     if hasExpired(span(at: timeout).map { $0 - Nanoseconds(origin) }) { return .failure(ETIMEDOUT) }
@@ -117,7 +120,7 @@ struct FutexCalls: CallHandler {
     return stayQueued(mask: .max)
   }
 
-  /// Hands a lock to its first waiter.
+  /// Handles `FUTEX_UNLOCK_PI`, which hands a priority-inheritance lock to its first waiter.
   private func releaseLock() -> Treatment {
     guard let state = thread.read(word) else { return .failure(EFAULT) }
     guard kernel.table.thread(named: state & LockWord.owner) === thread else {

@@ -1,18 +1,18 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// Sessions and process groups.
+/// Handles the calls about sessions and process groups, which are only virtual.
 ///
-/// They are only virtual. The real group holds the whole program, so no daemon escapes the end of its node.
+/// The real process group holds the whole program, so no daemon escapes the end of its node.
 struct GroupCalls: CallHandler {
   let call: CallContext
 
-  /// `getpgid` and `getsid`.
+  /// Handles `getpgid` and `getsid`.
   func read(_ field: KeyPath<TracedProcess, Int>, of identifier: pid_t) -> Treatment {
     named(identifier).map { .answer($0[keyPath: field]) } ?? .failure(ESRCH)
   }
 
-  /// `setsid`; the first process may call it although it leads a group, as it could if a script started it.
+  /// Handles `setsid`; the first process may call it although it leads a group, as it could if a script had started it.
   func createSession() -> Treatment {
     let own = Int(process.virtualIdentifier)
     guard process.parent == nil || kernel.table.members(ofGroup: own).isEmpty else {
@@ -22,7 +22,7 @@ struct GroupCalls: CallHandler {
     return .answer(own)
   }
 
-  /// `setpgid`.
+  /// Handles `setpgid`.
   func move(_ identifier: pid_t, toGroup given: pid_t) -> Treatment {
     guard given >= 0 else { return .failure(EINVAL) }
     guard let target = named(identifier), target === process || target.parent === process else {

@@ -5,7 +5,7 @@ import OrreryTCP
 
 /// The requests of `ioctl` about network interfaces, which any socket answers.
 struct InterfaceCalls: ServerCallHandler {
-  /// `SIOCGIF…` and `SIOCETHTOOL`.
+  /// The `ioctl` requests that query an interface: those named `SIOCGIF…`, and `SIOCETHTOOL`.
   enum Request: Int32 {
     case name = 0x8910, list = 0x8912, flags = 0x8913, address = 0x8915, peer = 0x8917
     case broadcast = 0x8919, mask = 0x891b, metric = 0x891d, largestPacket = 0x8921
@@ -44,7 +44,8 @@ struct InterfaceCalls: ServerCallHandler {
       0, writingAll: value, to: entry.advanced(by: request == .name ? 0 : Self.nameSize))
   }
 
-  /// One of `changes`; root may only bring up an interface, which is up already.
+  /// Handles an `ioctl` that would change the network, which fails unless root brings up an interface that is up
+  /// already.
   func change(by request: Int32, named name: String, at entry: Pointer<UInt8>) -> Treatment {
     if request == Self.setFlags, UserCalls(call).credentials.can(.administerNetwork),
       let given = thread.read(Self.nameSize + 2, at: entry),
@@ -77,7 +78,7 @@ struct InterfaceCalls: ServerCallHandler {
     }
   }
 
-  /// Fills an `ifconf`; without a buffer, only with the size that one needs.
+  /// Handles `SIOCGIFCONF`, which lists the interfaces; without a buffer it returns only the size that one needs.
   private func list(into head: Pointer<UInt8>) -> Treatment {
     guard let given = thread.read(16, at: head) else { return .failure(EFAULT) }
     let buffer = Pointer<UInt8>(given.integer(Int.self, at: 8))

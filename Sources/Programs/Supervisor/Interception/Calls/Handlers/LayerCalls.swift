@@ -4,14 +4,17 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// What calls do outside of a node's disk: they may meet a folder that has no overlay, or leave data in the layer.
+/// Handles calls that open or change files outside a node's simulated disk, in its writable overlay (the layer).
+///
+/// They may meet a folder that could get no overlay, or leave data that disk faults do not reach.
 struct LayerCalls: ServerCallHandler {
-  /// How an overlay or a read-only mount turns down a change.
+  /// The results with which an overlay or a read-only mount rejects a change.
   private static let denials: [Int] = [EROFS, EACCES, EPERM, EOVERFLOW].map { -Int($0) }
 
   let call: CallContext
 
-  /// Executes a call that makes, removes or renames.
+  /// Executes a call that creates, removes or renames outside the disk, and reports a failure that only the sandbox has
+  /// caused.
   func change(_ paths: Location...) -> Treatment {
     .rewrite { result in
       for path in paths { note(result, ofChanging: path) }
@@ -19,7 +22,8 @@ struct LayerCalls: ServerCallHandler {
     }
   }
 
-  /// Executes `open` for reading, with some arguments replaced; what a node may not see is a refusal.
+  /// Executes an `open` for reading with some arguments replaced, and reports it if the sandbox hides the file from the
+  /// node.
   func read(_ path: Location, arguments: [Int: Int]) -> Treatment {
     let text: String = path.text ?? ""
     let isClosed: Bool =
@@ -34,7 +38,8 @@ struct LayerCalls: ServerCallHandler {
     }
   }
 
-  /// Call after a file was opened for writing, or one that is withheld; returns the result.
+  /// Examines the result of an `open` and returns it: reports a failure that the sandbox has caused, or notes data
+  /// written outside the disk.
   func noting(_ result: Int, ofOpening path: Location, flags: Int32) -> Int {
     if result == -Int(ENOENT), let text = path.text, host.layout.isInLayer(text),
       host.container == nil, host.sandbox.base.withholds(text)
@@ -48,7 +53,7 @@ struct LayerCalls: ServerCallHandler {
     return result
   }
 
-  /// Puts a file of a container's layer on its `LayerDisk`, if it is data.
+  /// Puts a file in a container's overlay under its `LayerDisk` if it holds data, so that disk faults reach it.
   func adopt(_ location: Location, isSynced: Bool) {
     guard let layer = host.layerDisk, let path = location.layerPath,
       !host.layout.readOnly.contains(where: path.isPath), let old = location.file?.status
@@ -68,7 +73,7 @@ struct LayerCalls: ServerCallHandler {
     }
   }
 
-  /// Tells the host if a file is one that the node has made in its layer.
+  /// Records a file that the node has written or synced in its overlay as `StrayData`, which disk faults may not reach.
   func noteData(at location: Location, isSynced: Bool) {
     guard host.strayData?.isSynced != true, let path = location.layerPath, let file = location.file,
       file.status.isRegular, file.status.st_nlink > 0, file.isMadeByRun
@@ -79,7 +84,8 @@ struct LayerCalls: ServerCallHandler {
     }
   }
 
-  /// A change is refused if it fails for lack of an overlay, or because the file or its folder is not ours.
+  /// Reports a failed change as unsimulated if it failed for lack of an overlay, or because another real user owns the
+  /// file or its folder.
   private func note(_ result: Int, ofChanging location: Location) {
     guard Self.denials.contains(result), let path = location.layerPath,
       let parent = location.folder,

@@ -8,16 +8,16 @@ import OrreryPlatform
 /// They are the real kernel's, and only their owner can ask for them. So a call that may wait is made in its form
 /// that does not; if that finds the way blocked, the thread goes back before the call and is held there.
 struct LockCalls: ServerCallHandler {
-  /// A try that has failed.
+  /// A failed non-blocking try of a call that has to wait for a lock, a semaphore or a message queue.
   struct Attempt {
     /// The thread's stack pointer, which tells the same call from one in a signal's handler.
     let stack: Int
-    /// The scheduler's count of changes; until it grows, another try would fail too.
+    /// The scheduler's count of changes at the time of the try; until that grows, another try would fail too.
     let changes: Int
     let deadline: ProgramInstant?
   }
 
-  /// `sembuf`.
+  /// One operation of `semop`, with the layout of Linux's `sembuf`.
   struct Operation: BitwiseCopyable {
     let semaphore: UInt16
     let change: Int16
@@ -28,12 +28,12 @@ struct LockCalls: ServerCallHandler {
   static let (testOfFile, setOfFile, awaitOfFile): (Int32, Int32, Int32) = (36, 37, 38)
   /// `IPC_NOWAIT`, `GETPID` and `SEMOPM`.
   private static let (noWait, lastUser, mostOperations): (Int, Int32, Int) = (0o4000, 11, 500)
-  /// Where a `flock` has its `l_pid`, in words of 32 bits.
+  /// The index of `l_pid` among the 32-bit words of a `struct flock`.
   private static let ownerWordIndex: Int = 6
 
   let call: CallContext
 
-  /// `fcntl`; nil for a command about something else.
+  /// Handles the commands of `fcntl` for record locks; nil for any other command.
   func control(command: Int32, lock: Pointer<pid_t>) -> Treatment? {
     if [F_SETLK, F_SETLKW, Self.setOfFile, Self.awaitOfFile].contains(command) {
       host.localState.note(locking: call.location(of: call[0]).whole)
@@ -57,7 +57,7 @@ struct LockCalls: ServerCallHandler {
     }
   }
 
-  /// `semop` and `semtimedop`.
+  /// Handles `semop` and `semtimedop`.
   func operate(_ list: Pointer<Operation>, count: Int32, timeout: Pointer<TimeSpec>) -> Treatment {
     // The timeout of zero borrows a place on the stack.
     let scratch: Pointer<TimeSpec> = Pointer(thread.registers.stack - MemoryLayout<TimeSpec>.size)
@@ -75,13 +75,14 @@ struct LockCalls: ServerCallHandler {
     }
   }
 
-  /// `semctl`.
+  /// Handles `semctl`, translating the process ID that `GETPID` returns.
   func controlSemaphores(command: Int32) -> Treatment {
     guard command == Self.lastUser else { return release() }
     return .rewrite { Int(kernel.table.virtualIdentifier(ofProcess: pid_t($0))) }
   }
 
-  /// `msgsnd` and `msgrcv`; `blocked` is the errno of one that must not wait.
+  /// Handles `msgsnd` and `msgrcv`; `blocked` is the errno that the call gives with `IPC_NOWAIT` when it would have to
+  /// wait.
   func transfer(flags: CallContext.Slot, blocked: Int32) -> Treatment {
     guard Int(flags.value) & Self.noWait == 0 else { return release() }
     return waiting(while: blocked) {
@@ -99,7 +100,9 @@ struct LockCalls: ServerCallHandler {
     if kernel.table.threads.contains(where: { $0.attempt != nil }) { kernel.scheduler.noteChange() }
   }
 
-  /// `attempt` makes the treatment of one try, given what maps its result.
+  /// Simulates a blocking call by repeating a non-blocking one while that fails with the errno `blocked`.
+  ///
+  /// `attempt` returns the treatment of one try, given the function that maps its result.
   private func waiting(
     while blocked: Int32, for timeout: Nanoseconds? = nil,
     interruption: Treatment = .failure(EINTR),

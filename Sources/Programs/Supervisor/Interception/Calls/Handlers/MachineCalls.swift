@@ -2,14 +2,14 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The processors and the memory of the `Machine`, and what a program has used of them.
+/// Handles the calls about the virtual machine's processors and memory, and about how much of them a program has used.
 struct MachineCalls: CallHandler {
-  /// `PR_GET_NAME`.
+  /// The `prctl` option `PR_GET_NAME`.
   static let getName: Int32 = 16
   private static let maskSize: Int = MemoryLayout<UInt64>.size
-  /// The commands of `membarrier` in Linux 6.1.
+  /// The mask of the commands that `membarrier` has in Linux 6.1.
   private static let fences: UInt32 = 0x1ff
-  /// `MFD_NOEXEC_SEAL` and `MFD_EXEC`.
+  /// The flags `MFD_NOEXEC_SEAL` and `MFD_EXEC` of `memfd_create`, which Linux 6.1 lacks.
   private static let newerFileFlags: UInt32 = 0x18
 
   let call: CallContext
@@ -48,7 +48,7 @@ struct MachineCalls: CallHandler {
     return answer(0, writing: UInt32(machine.processor(of: thread)), to: processor)
   }
 
-  /// `prctl`.
+  /// Handles `prctl` with `PR_GET_NAME`, answering with a name that was written to the simulated `comm` file.
   func control(_ option: Int32, argument: Pointer<UInt8>) -> Treatment {
     guard option == Self.getName, let name = thread.givenName else { return .execute }
     return answer(0, writingAll: name + repeatElement(0, count: 16 - name.count), to: argument)
@@ -74,7 +74,7 @@ struct MachineCalls: CallHandler {
     return answer(0, writing: facts, to: info)
   }
 
-  /// `membarrier`, whose command zero asks for the others.
+  /// Handles `membarrier`, hiding the commands that are newer than Linux 6.1; command zero asks which ones exist.
   func fence(_ command: UInt32) -> Treatment {
     guard command == 0 else { return command > Self.fences ? .failure(EINVAL) : .execute }
     return .rewrite { $0 < 0 ? $0 : $0 & Int(Self.fences) }

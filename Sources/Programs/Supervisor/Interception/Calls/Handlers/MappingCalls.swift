@@ -2,14 +2,14 @@
 import OrreryDisk
 import OrreryPlatform
 
-/// The calls that expose a node's files to stores through shared mappings, and `msync`.
+/// Tells the simulated disk which of its files can be changed through shared memory mappings, and handles `msync`.
 struct MappingCalls: ServerCallHandler {
-  /// No address, length or offset gets further, so that sums of them cannot overflow.
+  /// A bound on valid addresses, lengths and offsets, below which sums of them cannot overflow.
   private static let limit: Int = 1 << 56
 
   let call: CallContext
 
-  /// `mmap` with `MAP_SHARED`.
+  /// Notes an `mmap` with `MAP_SHARED`, so that the disk watches the mapped range of its file for stores.
   func noteMapping(of number: Int32, from offset: Int, count: Int, protection: Int32, flags: Int32)
   {
     guard flags & MAP_ANONYMOUS == 0, let file = file(number) as? DiskFile,
@@ -20,7 +20,7 @@ struct MappingCalls: ServerCallHandler {
     if protection & PROT_WRITE != 0 { file.disk.watch(file.data, range: range, through: file.copy) }
   }
 
-  /// `mprotect` with `PROT_WRITE`.
+  /// Handles `mprotect` with `PROT_WRITE`, after which the disk must watch the files mapped there for stores.
   func allowStores(at address: Int, count: Int) -> Treatment {
     guard let addresses = Self.range(from: address, count: count) else { return .execute }
     for part in mappedParts(at: addresses) {
@@ -29,7 +29,7 @@ struct MappingCalls: ServerCallHandler {
     return .execute
   }
 
-  /// `mremap`, which may reach further into the file.
+  /// Notes an `mremap`, after which a writable shared mapping may cover more of its file.
   func noteResize(at address: Int, to count: Int) {
     guard host.disks.contains(where: { !$0.mapped.isEmpty }),
       let first = Self.range(from: address, count: 1),
@@ -39,7 +39,7 @@ struct MappingCalls: ServerCallHandler {
     part.disk.watch(part.file, range: range, through: part.handle)
   }
 
-  /// `msync` with `MS_SYNC`; the real call reports a wrong argument.
+  /// Handles `msync` with `MS_SYNC` as a sync of the mapped ranges; wrong arguments are left to the real call.
   func sync(at address: Int, count: Int, flags: Int32) -> Treatment {
     guard host.disks.contains(where: \.hasSharedMappings), address % FileBlocks.size == 0,
       flags & ~MS_INVALIDATE == MS_SYNC, let addresses = Self.range(from: address, count: count)

@@ -7,12 +7,12 @@ import OrreryPlatform
 struct NameCalls: ServerCallHandler {
   let call: CallContext
 
-  /// A directory, a symbolic link or a named pipe.
+  /// Handles a call that creates a directory, a symbolic link or a named pipe.
   func make(_ path: Location) -> Treatment {
     change(path, failingInProc: EEXIST) { AttributeCalls(call).making(path, after: add(path)) }
   }
 
-  /// `bind` of a real socket, which makes a file if its address has a path.
+  /// Handles `bind` of a real Unix socket, which creates a file if its address has a path.
   func bind(to address: Pointer<UInt8>, length: Int32) -> Treatment {
     kernel.scheduler.noteChange()
     guard (3...128).contains(length), let bytes = thread.read(Int(length), at: address),
@@ -53,13 +53,16 @@ struct NameCalls: ServerCallHandler {
     }
   }
 
-  /// Whether a new name fails for want of room; one that fails for another reason does not.
+  /// Whether creating a path fails with `ENOSPC` on a full disk; false if it would fail for another reason first.
   func lacksRoom(for path: Location) -> Bool {
     guard host.disks.contains(where: \.isFull), let (disk, _) = path.diskEntry else { return false }
     return path.file == nil && path.folder != nil && !disk.hasRoomForName()
   }
 
-  /// No name can be made or removed in `/proc` and `/sys`, so a missing one is no refusal, but for a new cgroup.
+  /// Decides a call that creates or removes a name: it fails with `code` in `/proc` and `/sys`, and `real` decides it
+  /// elsewhere.
+  ///
+  /// Only an attempt to create a cgroup is reported as unsimulated.
   private func change(_ path: Location, failingInProc code: Int32, otherwise real: () -> Treatment)
     -> Treatment
   {
@@ -88,7 +91,9 @@ struct NameCalls: ServerCallHandler {
     }
   }
 
-  /// Nil unless both paths are on one disk; in a container's layer it is enough that one of them is data.
+  /// The treatment of a rename that a simulated disk journals; nil unless both paths are on one disk.
+  ///
+  /// In a container's overlay it is enough that one of them holds data.
   private func journaledMove(_ source: Location, to target: Location, exchanges: Bool) -> Treatment?
   {
     let (from, to) = (source.diskEntry, target.diskEntry)

@@ -5,7 +5,7 @@ import OrreryTCP
 
 /// The calls on the netlink sockets of a real server, which talk only to the simulated kernel.
 struct NetlinkCalls: ServerCallHandler {
-  /// `sockaddr_nl`.
+  /// The address of a netlink socket, with the layout of Linux's `sockaddr_nl`.
   private struct Address: BitwiseCopyable {
     var family: UInt16 = UInt16(AF_NETLINK)
     var padding: UInt16 = 0
@@ -15,7 +15,7 @@ struct NetlinkCalls: ServerCallHandler {
     var bytes: [UInt8] { withUnsafeBytes(of: self) { Array($0) } }
   }
 
-  /// The address of the kernel, which sends all messages.
+  /// The netlink address of the kernel, from which all messages to a program come.
   static let sender: [UInt8] = Address().bytes
   /// `SOCK_RAW` and `MAX_LINKS`.
   private static let (raw, protocolCount): (Int32, Int32) = (3, 32)
@@ -73,7 +73,9 @@ struct NetlinkCalls: ServerCallHandler {
     return .answer(bytes.count)
   }
 
-  /// Binds a socket if need be; returns an errno unless the address is null or the kernel's.
+  /// Checks the destination of a netlink socket and binds the socket if need be; returns zero or an errno.
+  ///
+  /// Only the kernel, or no address, is a valid destination.
   private func prepare(_ socket: Socket, toReach pointer: Pointer<SocketAddress>) -> Int32 {
     if let address: Address = thread.read(pointer.cast()) {
       guard address.family == AF_NETLINK else { return EINVAL }

@@ -3,16 +3,17 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// Opening a file, which may be a named pipe, lie below `/proc`, or be on the disk of a real server.
+/// Handles `open` and its variants, for named pipes, files below `/proc`, and the disk of a real server.
 struct OpenCalls: CallHandler {
-  /// Those that Linux has, a node lacks, and no program opens in passing.
+  /// The devices that a node lacks and that programs open only if they need them, so that an attempt is reported as
+  /// unsimulated.
   private static let absentDevices: [String] = [
     "/dev/fuse", "/dev/net/tun", "/dev/loop-control", "/dev/mapper/control", "/dev/kvm",
   ]
 
   let call: CallContext
 
-  /// For a Maelstrom node, which sees the machine's files.
+  /// Handles `open` for a Maelstrom node, which sees the machine's files; only named pipes and `/proc` need care.
   func open(_ text: Pointer<UInt8>, in folder: Int32, flags: Int32) -> Treatment {
     guard let path = thread.string(at: text) else { return .execute }
     guard !path.hasPrefix("/proc/") else { return open(path, belowProcAt: text) }
@@ -28,7 +29,7 @@ struct OpenCalls: CallHandler {
     return isPipe ? open(pipeAt: own, flags: flags) : .execute
   }
 
-  /// For a real server; `flagsIndex` is that of the flags among the arguments, and `creat` has none.
+  /// Handles `open` for a real server; `flagsIndex` is the index of the flags among the arguments, and nil for `creat`.
   func open(_ path: Location, flags: Int32, at flagsIndex: Int?) -> Treatment {
     guard path.text?.isEmpty == false else { return .execute }
     var isDirectory: Bool = flags & O_DIRECTORY != 0
@@ -108,7 +109,9 @@ struct OpenCalls: CallHandler {
     return AttributeCalls(call).making(path, after: recorded)
   }
 
-  /// Puts real IDs into the path for the length of the call; they are no longer, and slashes fill the rest.
+  /// Opens a path in the real `/proc`, with its virtual IDs replaced by real ones for the duration of the call.
+  ///
+  /// A real ID is never longer than a virtual one, and slashes fill the rest.
   private func open(_ path: String, belowProcAt text: Pointer<UInt8>) -> Treatment {
     let parts: [String] = path.split(separator: "/", omittingEmptySubsequences: false).map { part in
       let real: String =
@@ -123,7 +126,9 @@ struct OpenCalls: CallHandler {
     }
   }
 
-  /// Opening one end of a named pipe waits for the other; a descriptor of ours stands in for a waiting reader.
+  /// Handles `open` of a named pipe, which waits until the other end is open too.
+  ///
+  /// A descriptor of the supervisor stands in for a waiting reader.
   private func open(pipeAt path: String, flags: Int32) -> Treatment {
     let probe = { (mode: Int32) in
       Descriptor(owning: OrreryPlatform.open(path, mode | O_NONBLOCK | O_CLOEXEC))

@@ -2,19 +2,19 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The owner of a file, to whom Linux sends `SIGIO` and `SIGURG`.
+/// Handles the calls that set and get a file's owner, the process to which Linux would send `SIGIO` and `SIGURG`.
 ///
 /// The real kernel never learns of it, so it sends no signal that the supervisor has not scheduled.
 struct OwnerCalls: CallHandler {
   /// `F_SETOWN_EX` and `F_GETOWN_EX`.
   private static let (setWithKind, getWithKind): (Int32, Int32) = (15, 16)
-  /// `FIOASYNC`; `FIOSETOWN` and `SIOCSPGRP`; `FIOGETOWN` and `SIOCGPGRP`.
+  /// The `ioctl` request `FIOASYNC`, which turns `O_ASYNC` on or off.
   private static let setAsynchronous: Int32 = 0x5452
   private static let (setters, getters): ([Int32], [Int32]) = ([0x8901, 0x8902], [0x8903, 0x8904])
 
   let call: CallContext
 
-  /// `fcntl`; nil for a command about something else.
+  /// Handles the commands of `fcntl` about a file's signal owner; nil for any other command.
   func control(_ number: Int32, command: Int32, argument: Int) -> Treatment? {
     let value = Int32(truncatingIfNeeded: argument)
     switch command {
@@ -31,7 +31,7 @@ struct OwnerCalls: CallHandler {
     }
   }
 
-  /// `ioctl`; nil for a request about something else.
+  /// Handles the requests of `ioctl` about a socket's signal owner; nil for any other request.
   func control(_ number: Int32, request: Int32, value: Pointer<Int32>) -> Treatment? {
     if request == Self.setAsynchronous, thread.read(value) ?? 0 != 0 { noteNeglect(of: "O_ASYNC") }
     guard Self.setters.contains(request) || Self.getters.contains(request),
@@ -60,7 +60,8 @@ struct OwnerCalls: CallHandler {
     return .answer(0)
   }
 
-  /// Nil if none was ever set, which the real kernel reports as well as we could.
+  /// The process or group that is to get a file's `SIGIO`; nil if none was ever set, in which case the real call
+  /// answers.
   private func owner(of number: Int32) -> FileOwner? {
     guard let copy = try? process.copy(of: number),
       let owner = kernel.files[copy.status.inode]?.owners[copy.flags & O_ACCMODE]

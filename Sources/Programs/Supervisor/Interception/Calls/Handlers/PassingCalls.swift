@@ -79,7 +79,8 @@ struct PassingCalls: CallHandler {
 }
 
 extension CallHandler {
-  /// Lets the kernel execute a call that may drop the last reference to a socket that was sent.
+  /// Lets the real kernel execute a call that may close descriptors, and then closes the sent sockets that nobody can
+  /// receive any more.
   func executeRelease() -> Treatment {
     guard !process.files.inFlight.passengers.isEmpty else { return executeChange() }
     return .rewrite { result in

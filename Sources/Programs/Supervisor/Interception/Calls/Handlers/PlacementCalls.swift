@@ -2,11 +2,13 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The calls whose addresses `LargeMappings` chooses.
+/// Handles `mmap` and `mremap` of large mappings, whose addresses `LargeMappings` chooses.
 struct PlacementCalls: CallHandler {
   let call: CallContext
 
-  /// `mmap`; a large mapping reserves no swap space, so the real machine's memory does not limit it.
+  /// Handles `mmap` by giving a large mapping a seeded address.
+  ///
+  /// It reserves no swap space, so the real machine's memory does not limit it.
   func map(near hint: Int, count: Int, flags: Int32) -> Treatment {
     guard let size = Self.largeSize(count), flags & MAP_HUGETLB == 0 else { return .execute }
     let flags: Int32 = flags | MAP_NORESERVE
@@ -32,7 +34,7 @@ struct PlacementCalls: CallHandler {
     return .rewrite(arguments: [0: address, 3: fixed])
   }
 
-  /// `mremap`, which moves a mapping only if it cannot grow where it is.
+  /// Handles `mremap`, and chooses the new address of a large mapping that cannot grow where it is.
   func resize(at address: Int, from oldCount: Int, to count: Int, flags: Int) -> Treatment {
     if kernel.host != nil { MappingCalls(call).noteResize(at: address, to: count) }
     guard flags == Linux.mayMove, let size = Self.largeSize(count),
@@ -56,7 +58,7 @@ struct PlacementCalls: CallHandler {
       && !taken.contains { $0.overlaps(address..<address + size) }
   }
 
-  /// Nil for a small mapping, and for one that cannot fit.
+  /// The size of a large mapping in bytes, rounded up to whole pages; nil for a small one, and for one that cannot fit.
   private static func largeSize(_ count: Int) -> Int? {
     count > LargeMappings.leastSize - Machine.pageSize
       && count < Architecture.userAddresses.upperBound

@@ -3,7 +3,7 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// `poll`, `select` and epoll: readiness is the kernel's, asked of our copies of the descriptors.
+/// Handles `poll`, `select` and epoll, by asking the real kernel about the supervisor's duplicates of the descriptors.
 ///
 /// The epoll instances of a real server also watch its simulated sockets.
 struct PollCalls: CallHandler {
@@ -102,7 +102,8 @@ struct PollCalls: CallHandler {
     }
   }
 
-  /// `epoll_ctl`; the kernel watches every file that it can.
+  /// Handles `epoll_ctl`: the supervisor watches simulated sockets and nested instances, and the real kernel every
+  /// other file.
   func changeInterest(
     of instance: Int32, operation: Int32, in number: Int32, to event: Pointer<EpollEvent>
   ) -> Treatment {
@@ -138,7 +139,7 @@ struct PollCalls: CallHandler {
       ?? POLLNVAL
   }
 
-  /// A signalfd is ready for the thread that asks, by that thread's pending signals.
+  /// Makes each signalfd of the process readable exactly if the calling thread has one of its signals pending.
   private func refreshSignalFiles() {
     guard process.signals.hasHadSignal, process.files.hasReadableFiles else { return }
     for case let file as SignalFile in process.files.all.values {

@@ -2,21 +2,22 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The niceness of threads, which is virtual, since the real one is Orrery's and cannot be lowered to zero.
+/// Handles the calls about the niceness of threads, which is virtual, since the real one is Orrery's and cannot be
+/// lowered.
 struct PriorityCalls: CallHandler {
   /// `PRIO_PROCESS`, `PRIO_PGRP` and `PRIO_USER`.
   private static let (ofThread, ofGroup, ofUser): (Int32, Int32, Int32) = (0, 1, 2)
-  /// The place of `sched_nice` among the 32-bit words of `sched_attr`.
+  /// The index of `sched_nice` among the 32-bit words of `sched_attr`.
   private static let nicenessWord: Int = 4
 
   let call: CallContext
 
-  /// `getpriority`, which returns 20 less the niceness.
+  /// Handles `getpriority`, which returns 20 minus the niceness.
   func read(kind: Int32, of identifier: pid_t) -> Treatment {
     withThreads(kind: kind, of: identifier) { .answer(20 - ($0.map(\.traits.niceness).min() ?? 0)) }
   }
 
-  /// `setpriority`.
+  /// Handles `setpriority`, which changes only the virtual niceness.
   func set(kind: Int32, of identifier: pid_t, to value: Int32) -> Treatment {
     let wanted: Int = Self.clamped(value)
     return withThreads(kind: kind, of: identifier) { threads in
@@ -25,7 +26,7 @@ struct PriorityCalls: CallHandler {
     }
   }
 
-  /// `sched_getattr`.
+  /// Handles `sched_getattr`, putting the virtual niceness into the real call's result.
   func readAttributes(of identifier: CallContext.Slot, into words: Pointer<Int32>) -> Treatment {
     let niceness: Int32 = Int32(target(identifier.value)?.traits.niceness ?? 0)
     return ProcessCalls(call).translate(identifier).onSuccess { _ in
@@ -34,7 +35,8 @@ struct PriorityCalls: CallHandler {
     }
   }
 
-  /// `sched_setattr`; the real call sets the policy, and is given the real niceness.
+  /// Handles `sched_setattr`; the real call sets the policy, and is given the real niceness so that this stays the
+  /// same.
   func setAttributes(of identifier: pid_t, to words: Pointer<Int32>) -> Treatment {
     let field: Pointer<Int32> = words.advanced(by: Self.nicenessWord)
     guard let target = target(identifier), let value = thread.read(field) else { return .execute }
@@ -47,7 +49,7 @@ struct PriorityCalls: CallHandler {
     }
   }
 
-  /// `RLIMIT_NICE` is zero, so only root may lower it.
+  /// Whether the caller may give a thread a niceness; `RLIMIT_NICE` is zero, so only root may lower it.
   private func mayGive(_ niceness: Int, to target: TracedThread) -> Bool {
     niceness >= target.traits.niceness || credentials(of: process)?.can(.raisePriority) == true
   }
@@ -82,7 +84,7 @@ struct PriorityCalls: CallHandler {
     credentials(of: process)?.users.real ?? getuid()
   }
 
-  /// Nil for a Maelstrom node.
+  /// The users and capabilities of a process; nil for a Maelstrom node, which has the real ones.
   private func credentials(of process: TracedProcess) -> Credentials? {
     process.credentials ?? kernel.host?.credentials
   }

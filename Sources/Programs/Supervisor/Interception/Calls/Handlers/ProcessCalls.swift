@@ -2,7 +2,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Virtual process and thread IDs, exec and exit, and waiting for children.
+/// Handles the calls about processes: their virtual IDs, exec and exit, and waiting for children.
 struct ProcessCalls: CallHandler {
   /// `P_ALL`, `P_PGID` and `P_PIDFD`.
   private static let (anyChild, childOfGroup, childOfFile): (Int32, Int32, Int32) = (0, 2, 3)
@@ -15,7 +15,7 @@ struct ProcessCalls: CallHandler {
 
   func threadIdentifier() -> Treatment { .answer(Int(thread.virtualIdentifier)) }
 
-  /// A call that takes an ID, and is otherwise real.
+  /// Lets the real kernel execute a call, with the virtual ID in one argument replaced by the real one.
   func translate(_ identifier: CallContext.Slot) -> Treatment {
     let real: pid_t = kernel.table.realIdentifier(of: identifier.value)
     return real == identifier.value ? .execute : .rewrite(arguments: [identifier.index: Int(real)])
@@ -31,13 +31,15 @@ struct ProcessCalls: CallHandler {
     return kernel.host == nil ? .execute : path.decide { _ in .failure(EACCES) }
   }
 
-  /// The kernel reports the exit of a process's first thread only after all others, so it waits for them.
+  /// Handles a thread's `exit`.
+  ///
+  /// A process's first thread is held until the others have ended, since Linux would report its exit only then.
   func exit() -> Treatment {
     let isFirst: Bool = thread.identifier == process.identifier
     return isFirst && kernel.table.hasSiblings(thread) ? .hold(.change) : .execute
   }
 
-  /// `pidfd_open`; the file is real, and becomes readable in the step in which its process ends.
+  /// Handles `pidfd_open`; the file is real, and becomes readable in the step in which its process ends.
   func openFile(for identifier: CallContext.Slot, flags: Int32) -> Treatment {
     guard identifier.value > 0, flags & ~O_NONBLOCK == 0 else { return .failure(EINVAL) }
     guard let target = kernel.table.existingProcess(named: identifier.value) else {
@@ -54,7 +56,7 @@ struct ProcessCalls: CallHandler {
     ProcessFile("fdinfo/\(number)", of: thread.identifier).identifier(named: "Pid")
   }
 
-  /// `wait4`.
+  /// Handles `wait4`.
   func wait(for child: CallContext.Slot, options: Int32, usage: Pointer<ResourceUsage>) -> Treatment
   {
     let wanted: pid_t =
@@ -70,7 +72,7 @@ struct ProcessCalls: CallHandler {
       usage: usage)
   }
 
-  /// `waitid`.
+  /// Handles `waitid`.
   func wait(
     for child: CallContext.Slot, ofKind kind: CallContext.Slot, details: Pointer<SignalInfo>,
     options: Int32, usage: Pointer<ResourceUsage>
@@ -94,7 +96,7 @@ struct ProcessCalls: CallHandler {
     return wait(for: wanted, with: arguments, options: options, usage: usage, details: details)
   }
 
-  /// The real ID of the child that a wait for a group, zero for the caller's, comes to: if possible an ended one.
+  /// The real ID of the child to wait for in a process group, where zero is the caller's; an ended child is preferred.
   private func child(inGroup group: Int, options: Int32) -> pid_t? {
     let children: [TracedProcess] =
       kernel.table.members(ofGroup: group == 0 ? process.group : group)
@@ -102,7 +104,9 @@ struct ProcessCalls: CallHandler {
     return (children.first(where: \.hasEnded) ?? children.first)?.childIdentifier
   }
 
-  /// `__WCLONE`, the sign bit, selects the children with another exit signal than `SIGCHLD`.
+  /// Whether a wait with some options can return a process, which must be a child of the caller.
+  ///
+  /// `__WCLONE`, the sign bit, selects the children whose exit signal is not `SIGCHLD`.
   private func isAwaitable(_ child: TracedProcess, with options: Int32) -> Bool {
     child.parent === process
       && (options & Linux.allChildren != 0 || (child.exitSignal != SIGCHLD) == (options < 0))
@@ -137,7 +141,8 @@ struct ProcessCalls: CallHandler {
     }
   }
 
-  /// `wait4` or `waitid` for an orphan that process 1 has adopted.
+  /// Answers `wait4` or `waitid` for an orphan that process 1 has adopted, which the real kernel does not know as its
+  /// child.
   private func reap(
     _ orphan: TracedProcess, options: Int32, usage: Pointer<ResourceUsage>,
     details: Pointer<SignalInfo>

@@ -3,18 +3,22 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// The sockets by which failover tools talk: raw ones of IPv4, and packet sockets that send gratuitous ARP.
+/// Handles the sockets that failover tools such as keepalived use: raw IPv4 sockets, and packet sockets for gratuitous
+/// ARP.
 struct RawSocketCalls: ServerCallHandler {
   /// `AF_PACKET` and `SOCK_RAW`.
   static let (packetFamily, raw): (Int32, Int32) = (17, 3)
-  /// IP itself, ICMP, IGMP, TCP, UDP and `IPPROTO_RAW`, whose sockets would have to see or forge the stack's packets.
+  /// The IP protocols for which no raw socket is offered, since it would have to see or forge the simulated stack's
+  /// packets.
+  ///
+  /// They are IP itself, ICMP, IGMP, TCP, UDP and `IPPROTO_RAW`.
   private static let ownProtocols: [Int32] = [0, 1, 2, 6, 17, 255]
   /// `ETH_P_ARP` and `ETH_P_RARP` in network order; keepalived names the second so as to receive nothing.
   private static let resolutions: [Int32] = [0x0608, 0x3580]
 
   let call: CallContext
 
-  /// Nil for a socket of another kind.
+  /// Handles `socket` for a supported raw or packet socket; nil for a socket of another kind.
   func create(family: Int32, type: Int32, protocol number: Int32) -> Treatment? {
     let isPacket: Bool = family == Self.packetFamily && Self.resolutions.contains(number)
     let isRaw: Bool =
@@ -33,7 +37,8 @@ struct RawSocketCalls: ServerCallHandler {
     socket.rawProtocol != nil || socket.family == packetFamily
   }
 
-  /// Its groups, its interface and its filter change nothing.
+  /// Handles `setsockopt` on a raw or packet socket; only the TTL and `IP_HDRINCL` are kept, and the others succeed
+  /// without effect.
   func setOption(of socket: Socket, level: Int32, name: Int32, to value: Pointer<Int32>)
     -> Treatment
   {

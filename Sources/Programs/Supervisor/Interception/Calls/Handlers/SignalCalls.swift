@@ -7,7 +7,7 @@ import OrreryPlatform
 struct SignalCalls: CallHandler {
   let call: CallContext
 
-  /// `kill`.
+  /// Handles `kill`, which reaches only the program's own processes.
   func send(_ signal: Int32, toProcess identifier: pid_t) -> Treatment {
     let table: ProcessTable = kernel.table
     let receivers: [TracedProcess] =
@@ -21,7 +21,7 @@ struct SignalCalls: CallHandler {
     return send(signal, to: receivers, thread: nil, code: SignalInfo.ofKill)
   }
 
-  /// `pidfd_send_signal`.
+  /// Handles `pidfd_send_signal`.
   func send(
     _ signal: Int32, with details: Pointer<SignalInfo>, toFile number: Int32, flags: Int32
   ) -> Treatment {
@@ -42,7 +42,7 @@ struct SignalCalls: CallHandler {
     return path.flatMap { $0.hasPrefix("/proc/") ? pid_t($0.dropFirst(6)) : nil }
   }
 
-  /// `tkill` and `tgkill`.
+  /// Handles `tkill` and `tgkill`, which send a signal to one thread.
   func send(_ signal: Int32, toThread identifier: pid_t) -> Treatment {
     let target: TracedThread? = kernel.table.thread(named: identifier)
     let receivers: [TracedProcess] = target.map { [$0.process] } ?? []
@@ -70,7 +70,7 @@ struct SignalCalls: CallHandler {
     return own.maySignal(receiver.credentials ?? host.credentials)
   }
 
-  /// `sigqueue`, to a process or to one of its threads.
+  /// Handles `sigqueue`, which sends a signal with a value to a process or to one of its threads.
   func queue(
     _ signal: Int32, with details: Pointer<SignalInfo>, to identifier: pid_t, isThread: Bool
   ) -> Treatment {
@@ -85,12 +85,12 @@ struct SignalCalls: CallHandler {
     return process.hasEnded ? .hold(.nothing) : .answer(0)
   }
 
-  /// `pause` and `sigsuspend`.
+  /// Handles `pause` and `sigsuspend`, holding the thread until a signal is pending.
   func suspend(under mask: Pointer<UInt64>) -> Treatment {
     isInterrupted(under: mask) ? .execute : .hold(.nothing)
   }
 
-  /// `sigtimedwait`.
+  /// Handles `sigtimedwait`, whose timeout passes in virtual time.
   func take(
     oneOf wanted: Pointer<UInt64>, into details: Pointer<SignalInfo>, timeout: Pointer<TimeSpec>
   ) -> Treatment {
@@ -106,7 +106,7 @@ struct SignalCalls: CallHandler {
     }
   }
 
-  /// `signalfd`, which creates a file if the descriptor is -1.
+  /// Handles `signalfd`, which creates a file if the descriptor is -1, and otherwise changes that file's mask.
   func setFile(_ number: Int32, mask given: Pointer<UInt64>, size: Int, flags: Int) -> Treatment {
     guard size == MemoryLayout<UInt64>.size, let mask = thread.read(given) else {
       return .failure(EINVAL)
@@ -120,7 +120,8 @@ struct SignalCalls: CallHandler {
     return .answer(Int(number))
   }
 
-  /// Takes one signal by `sigtimedwait`, with the program's buffer as room for its arguments.
+  /// Handles a read of a signalfd, by making the thread call `sigtimedwait` with the read's buffer as room for the
+  /// arguments.
   func read(_ file: SignalFile, into transfer: Transfer) -> Treatment {
     let size: Int = MemoryLayout<SignalRecord>.size
     guard let buffer = transfer.buffers(in: thread)?.first, buffer.length >= size else {

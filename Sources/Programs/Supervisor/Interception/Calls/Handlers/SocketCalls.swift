@@ -10,11 +10,11 @@ import OrreryTCP
 struct SocketCalls: ServerCallHandler {
   let call: CallContext
 
-  /// The families that Linux has and a node lacks; the rarer ones go by their numbers.
+  /// The names under which unsupported address families are reported; rarer ones are reported by number.
   private static let families: [Int32: String] = [
     17: "AF_PACKET", 38: "AF_ALG", 40: "AF_VSOCK",
   ]
-  /// The same for the protocols over IP.
+  /// The names under which unsupported IP protocols are reported, by protocol number.
   private static let protocols: [Int32: String] = [
     1: "IPPROTO_ICMP", 58: "IPPROTO_ICMP", 132: "IPPROTO_SCTP", 136: "IPPROTO_UDPLITE",
     262: "IPPROTO_MPTCP",
@@ -52,7 +52,8 @@ struct SocketCalls: ServerCallHandler {
     }
   }
 
-  /// Lets the program create the placeholder for a new socket.
+  /// Creates a simulated socket, by making the program create an unconnected Unix socket whose descriptor stands for
+  /// it.
   func install(flags: Int32, make: @escaping () -> Socket) -> Treatment {
     let arguments: [Int: Int] = [0: Int(AF_UNIX), 1: Int(Linux.stream | flags), 2: 0]
     return .rewrite(call: .socket, arguments: arguments) { number in
@@ -95,7 +96,7 @@ struct SocketCalls: ServerCallHandler {
     return .failure(host.stack.listen(file.socket, backlog: Int(backlog)))
   }
 
-  /// `getsockname` and `getpeername`.
+  /// Handles `getsockname` and `getpeername`.
   func name(_ number: Int32, ofPeer: Bool, into buffer: AddressBuffer) -> Treatment {
     guard let socket = simulated(SocketFile.self, number)?.socket else { return executeChange() }
     guard socket.netlink == nil else {
@@ -153,7 +154,8 @@ struct SocketCalls: ServerCallHandler {
     return .failure(error == 0 ? ECONNABORTED : error)
   }
 
-  /// Where a published port leads, unless the node itself listens on it.
+  /// The other node's endpoint to which a loopback port is forwarded, as Docker publishes ports; nil if the node itself
+  /// listens there.
   private func forwarded(_ endpoint: Endpoint, in stack: NetworkStack) -> Endpoint? {
     guard let forward = host.layout.forwards.first(where: { $0.port == endpoint.port }),
       endpoint.isLoopback || endpoint.address == 0, !endpoint.isOfService,
@@ -218,10 +220,11 @@ struct SocketCalls: ServerCallHandler {
 }
 
 extension CallHandler {
-  /// Remembers for the findings that a call goes on although a part of it is not simulated.
+  /// Records for the findings that a call goes on although a feature that it asks for is not simulated.
   func noteNeglect(of name: String) { _ = kernel.refuse(name, with: 0) }
 
-  /// Records the ignored options of a socket that would affect a use of it.
+  /// Reports as unsimulated those options of a socket that have no effect here, but on Linux would affect a given use
+  /// of it.
   func noteUse(of socket: Socket, for use: SocketOption.Use) {
     for option in socket.options.ignored where option.use == use || option.use == .binding {
       noteNeglect(of: option.name)
@@ -230,7 +233,8 @@ extension CallHandler {
 }
 
 extension ServerCallHandler {
-  /// An address that a socket is given; nil for a wrong family, though UDP over IPv6 takes a peer of IPv4.
+  /// Reads the address that a call gives for a socket; nil for a wrong family, though an IPv6 UDP socket accepts an
+  /// IPv4 peer.
   func endpoint(at address: Pointer<SocketAddress>, for socket: Socket, isOfPeer: Bool) -> Endpoint?
   {
     let family = Int32(thread.read(address.field(\.family)) ?? 0)
@@ -240,14 +244,16 @@ extension ServerCallHandler {
     return Endpoint(at: address, in: thread)
   }
 
-  /// The failure for an address of the wrong family; that of IPv4 is too short for IPv6.
+  /// Fails a call whose address has the wrong family, with `EINVAL` if an IPv6 socket was given the shorter address of
+  /// IPv4.
   func rejection(of address: Pointer<SocketAddress>, by socket: Socket) -> Treatment {
     let isShort: Bool =
       socket.family == AF_INET6 && thread.read(address.field(\.family)) == UInt16(AF_INET)
     return .failure(isShort ? EINVAL : EAFNOSUPPORT)
   }
 
-  /// What becomes of a datagram or a `connect` of UDP for many receivers; nil for a single one.
+  /// Fails a UDP send or `connect` to a multicast or broadcast address, which are not simulated; nil for any other
+  /// address.
   func refusal(toReach endpoint: Endpoint, from socket: Socket) -> Treatment? {
     guard !socket.isStream else { return nil }
     if endpoint.isMulticast { return kernel.refuse("IP_MULTICAST", with: ENETUNREACH) }
@@ -256,14 +262,15 @@ extension ServerCallHandler {
     return kernel.refuse("SO_BROADCAST", with: ENETUNREACH)
   }
 
-  /// Holds a blocking call on a socket; nil once its timeout has passed.
+  /// Holds a blocking call on a socket; returns nil once the timeout in the socket option `option` has passed.
   ///
-  /// One with a timeout is never restarted.
+  /// After a signal, a call with a timeout is never restarted.
   func wait(on file: SocketFile, atMost option: Int32) -> Treatment? {
     wait(atMost: file.socket.options.timeout(option))
   }
 
-  /// The same with a timeout in nanoseconds, or none.
+  /// Holds a blocking call until something changes or a signal interrupts it; returns nil once its timeout, if any, has
+  /// passed.
   func wait(atMost timeout: RawDuration?) -> Treatment? {
     guard !hasExpired(timeout.map { Nanoseconds($0) }) else { return nil }
     guard isInterrupted() else { return .hold(.change) }

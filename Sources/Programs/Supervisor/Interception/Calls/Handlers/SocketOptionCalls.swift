@@ -3,11 +3,12 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// `setsockopt`, `getsockopt` and `ioctl` for a real server.
+/// Handles `setsockopt`, `getsockopt` and `ioctl` for a real server.
 struct SocketOptionCalls: ServerCallHandler {
   let call: CallContext
 
-  /// Options that are another one under a second name: the forced buffers, and the newer timeouts.
+  /// The socket options that are stored under another option's number: the forced buffer sizes, and the 64-bit
+  /// timeouts.
   private static let aliases: [Int32: Int32] = [32: 7, 33: 8, 66: 20, 67: 21]
   /// `SIOCATMARK` and `SIOCOUTQNSD`.
   private static let (isAtMark, countNotSent): (Int32, Int32) = (0x8905, 0x894b)
@@ -55,7 +56,9 @@ struct SocketOptionCalls: ServerCallHandler {
     return .answer(0)
   }
 
-  /// Libraries try options on sockets that they never use, so one that does nothing here is recorded only later.
+  /// Remembers that a socket has an option which is not simulated.
+  ///
+  /// It is reported only once the socket is used, since libraries try options on sockets that they never use.
   private func ignore(
     _ option: SocketOption, at key: SocketOption.Key, setTo value: [UInt8], on socket: Socket
   ) {
@@ -71,7 +74,8 @@ struct SocketOptionCalls: ServerCallHandler {
     noteUse(of: socket, for: socket.connection?.outgoing.isEmpty == false ? .sending : .binding)
   }
 
-  /// What the table cannot say about a value; returns an errno.
+  /// Applies the checks and corrections of an option's value that the table of options cannot express; returns an errno
+  /// or zero.
   private func adjust(_ value: inout [UInt8], level: Int32, name: Int32, for socket: Socket)
     -> Int32
   {
@@ -161,7 +165,7 @@ struct SocketOptionCalls: ServerCallHandler {
     }
   }
 
-  /// `ioctl`; no file can be cloned, which we would not see.
+  /// Handles `ioctl` for a real server; cloning a file fails, since the simulated disk would not see it.
   func control(_ number: Int32, request: Int32, value: Pointer<Int32>) -> Treatment {
     if let request = InterfaceCalls.Request(rawValue: request) {
       return InterfaceCalls(call).answer(request, on: number, at: value.cast())

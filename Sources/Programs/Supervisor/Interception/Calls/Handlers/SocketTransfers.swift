@@ -3,7 +3,7 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// Sending and receiving on the sockets of a real server.
+/// Handles sending and receiving on the simulated sockets of a real server.
 struct SocketTransfers: ServerCallHandler {
   private static let largestDatagram: (ipv4: Int, ipv6: Int) = (65_507, 65_527)
   private static let namePort: UInt16 = 53
@@ -42,7 +42,8 @@ struct SocketTransfers: ServerCallHandler {
     return treatment
   }
 
-  /// Returns how many bytes the call has read in all; nil for a bad address.
+  /// Copies a TCP connection's unread bytes into the program's buffers; returns the call's total so far, or nil for a
+  /// bad address.
   private func readStream(of file: SocketFile, into buffers: [IOVector], room: Int, flags: Int)
     -> Int?
   {
@@ -80,7 +81,7 @@ struct SocketTransfers: ServerCallHandler {
     return socket.isStream ? .failure(EAGAIN) : kernel.refuse("IP_RECVERR", with: EAGAIN)
   }
 
-  /// What becomes of a call that finds nothing to receive.
+  /// Decides a receive that finds no data: it reports the end of the stream or an error, waits, or fails with `EAGAIN`.
   func awaitData(on file: SocketFile, room: Int, mayWait: Bool) -> Treatment {
     let socket: Socket = file.socket
     let isAtEnd: Bool =
@@ -121,7 +122,8 @@ struct SocketTransfers: ServerCallHandler {
     return thread.scatter(bytes, over: buffers, from: start)
   }
 
-  /// Writes what a receiving call returns besides data; a stream names no sender.
+  /// Writes what a receive returns besides data: the sender's address, which is empty for a stream, flags and control
+  /// messages.
   private func name(
     _ sender: [UInt8], isCut: Bool = false, with messages: @autoclosure () -> [ControlMessage] = [],
     after transfer: Transfer
@@ -162,7 +164,8 @@ struct SocketTransfers: ServerCallHandler {
     }
   }
 
-  /// Writes to a stream; `take` gives at most some bytes from a place on, and whether more follow.
+  /// Sends on a TCP socket; `take` returns at most `limit` of the call's bytes from `start` on, and whether more
+  /// follow.
   func send(
     through file: SocketFile, flags: Int,
     take: (_ start: Int, _ limit: Int) -> (bytes: [UInt8], hasMore: Bool)?
@@ -226,7 +229,7 @@ struct SocketTransfers: ServerCallHandler {
     return error == 0 ? .answer(bytes.count) : .failure(error)
   }
 
-  /// Records what Linux would do with a datagram, and we do not.
+  /// Reports the features that a datagram's send asks for and that are not simulated, such as `UDP_CORK`.
   private func noteNeglects(in transfer: Transfer, from socket: Socket) {
     noteUse(of: socket, for: .sending)
     if transfer.flags & MSG_MORE != 0 { noteNeglect(of: "UDP_CORK") }
@@ -241,7 +244,7 @@ struct SocketTransfers: ServerCallHandler {
     }
   }
 
-  /// `sendfile` from a regular file to a TCP socket, which if it blocks takes all.
+  /// Handles `sendfile` from a regular file to a TCP socket; on a blocking socket it waits until all is sent.
   func sendFile(to file: SocketFile, from source: Descriptor, offset: Pointer<Int>, count: Int)
     -> Treatment
   {

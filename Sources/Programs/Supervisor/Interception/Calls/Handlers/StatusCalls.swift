@@ -3,14 +3,14 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// What a real server learns about files and its machine: nothing that differs from one machine to the next.
+/// Handles a real server's calls for the status of files and of the kernel, hiding all that differs between machines.
 struct StatusCalls: ServerCallHandler {
   private static let blockSize: Int = 4_096
   private static let nfsMagic: Int = 0x6969
 
   let call: CallContext
 
-  /// `stat` and its kin.
+  /// Handles `stat` and its variants, replacing the real inode number, owner and times by virtual ones.
   func describe(_ path: Location, into status: Pointer<stat>) -> Treatment {
     let give = { (facts: stat) -> Treatment in
       status.isNull ? .failure(EFAULT) : answer(0, writing: facts, to: status)
@@ -66,7 +66,7 @@ struct StatusCalls: ServerCallHandler {
     return status
   }
 
-  /// Every file system but a shared volume looks like the node's: ext4, with the size of its limit.
+  /// The result of `statfs` for a path: ext4 with the size of the node's disk, or NFS for a volume that comes that way.
   private func fileSystem(of path: Location) -> FileSystemStatus {
     let volume: SharedVolume? = path.resolved.flatMap(host.mount(at:))?.mount.volume
     let all: Int = host.disk.capacity / Self.blockSize

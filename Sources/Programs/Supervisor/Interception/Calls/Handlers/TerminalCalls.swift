@@ -4,9 +4,9 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// Opening, reading and writing pseudo-terminals; no real file stands behind their paths.
+/// Handles opening, reading and writing pseudo-terminals; no real file stands behind their paths.
 struct TerminalCalls: ServerCallHandler {
-  /// What a path or a descriptor names.
+  /// The terminal device that a path or a descriptor names.
   enum Device {
     /// `/dev/ptmx` and `/dev/tty`.
     case master, controlling
@@ -17,7 +17,7 @@ struct TerminalCalls: ServerCallHandler {
 
   let call: CallContext
 
-  /// Nil for any other file.
+  /// The terminal device at a location; nil for any other file.
   func device(at path: Location) -> Device? {
     switch path.text {
     case "":
@@ -37,7 +37,7 @@ struct TerminalCalls: ServerCallHandler {
     slaveFolder + String(terminal.number)
   }
 
-  /// With the device numbers of Linux, by which libc knows a slave.
+  /// The `stat` of a terminal device, with the device numbers of Linux, by which libc recognizes a slave.
   func status(of device: Device) -> stat {
     var status = stat()
     (status.st_dev, status.st_nlink, status.st_blksize) = (3, 1, 1_024)
@@ -74,7 +74,9 @@ struct TerminalCalls: ServerCallHandler {
     }
   }
 
-  /// Makes a free terminal that of the caller's session, if the caller leads one that has none.
+  /// Makes a terminal the controlling one of the caller's session, and returns whether it is now.
+  ///
+  /// The caller must lead its session, which must have no other terminal, and the terminal must be free.
   func takeControl(of terminal: Terminal) -> Bool {
     guard process.session == process.virtualIdentifier else { return false }
     if let own = kernel.terminals.controlling(process) { return own === terminal }

@@ -3,7 +3,7 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Alarms, interval timers, timerfd and POSIX timers; the last never fire on a clock of processor time.
+/// Handles alarms, interval timers, timerfd and POSIX timers; POSIX timers on a clock of processor time never fire.
 struct TimerCalls: CallHandler {
   /// The arguments that `timerfd_settime` and `timer_settime` share.
   struct Change {
@@ -17,7 +17,7 @@ struct TimerCalls: CallHandler {
 
   let call: CallContext
 
-  /// What is left until the alarm, which is not zero while it is set.
+  /// The time until the process's alarm rings, which is at least a microsecond while it is set, and zero otherwise.
   private var untilAlarm: RawDuration {
     process.timers.alarm.map { max(TimeValue.unit, ($0.deadline - clock.now).count) } ?? 0
   }
@@ -28,7 +28,7 @@ struct TimerCalls: CallHandler {
     return .answer(left == 0 ? 0 : Int(max(1, (left + second / 2) / second)))
   }
 
-  /// `getitimer`.
+  /// Handles `getitimer`.
   func describeInterval(_ kind: Int32, into setting: Pointer<TimerSetting<TimeValue>>) -> Treatment
   {
     guard Self.intervalSignals.indices.contains(Int(kind)) else { return .failure(EINVAL) }
@@ -39,7 +39,7 @@ struct TimerCalls: CallHandler {
     return answer(0, writing: current, to: setting)
   }
 
-  /// `setitimer`, to which no setting means one of zero.
+  /// Handles `setitimer`, for which a null setting cancels the timer.
   func setInterval(
     _ kind: Int32, to given: Pointer<TimerSetting<TimeValue>>, old: Pointer<TimerSetting<TimeValue>>
   ) -> Treatment {

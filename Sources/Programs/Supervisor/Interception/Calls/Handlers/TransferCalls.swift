@@ -1,13 +1,13 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// Every form of read and write; the `OpenFile` decides each.
+/// Handles every form of read and write, by passing it to the descriptor's `OpenFile`.
 struct TransferCalls: CallHandler {
   /// The flags of `preadv2` and `pwritev2`, and those of `open` that they stand for; `RWF_HIPRI` is only a hint.
   private static let meanings: [(flag: Int32, meaning: Int32)] = [
     (0x1, 0), (0x2, O_DSYNC), (0x4, O_SYNC), (0x10, O_APPEND),
   ]
-  /// `RWF_NOWAIT`.
+  /// The flag `RWF_NOWAIT` of `preadv2`.
   private static let withoutWaiting: Int32 = 0x8
 
   let call: CallContext
@@ -20,7 +20,7 @@ struct TransferCalls: CallHandler {
     decide(FileAccess(number: number, transfer: transfer, offset: offset), isWrite: true)
   }
 
-  /// `preadv2` and `pwritev2`, to which an offset of -1 means that of the open file.
+  /// Handles `preadv2` and `pwritev2`, for which an offset of -1 means the open file's own offset.
   func transfer(_ transfer: Transfer, of number: Int32, at offset: Int, flags: Int32, isWrite: Bool)
     -> Treatment
   {
@@ -37,7 +37,9 @@ struct TransferCalls: CallHandler {
     return decide(access, isWrite: isWrite)
   }
 
-  /// The real call fails at once if the descriptor is closed, or its form does not suit the file.
+  /// Passes a read or write to its open file.
+  ///
+  /// If the descriptor is closed or the call does not suit the file, the real call is left to fail.
   private func decide(_ access: FileAccess, isWrite: Bool) -> Treatment {
     guard let file = file(access.number), access.transfer.isPlain || file.isSocket,
       access.offset.map({ $0 >= 0 && file.isSeekable }) ?? true

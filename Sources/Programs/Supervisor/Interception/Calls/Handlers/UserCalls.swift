@@ -4,7 +4,7 @@ import OrreryPlatform
 
 /// The calls that read and change the `Credentials` of a real server.
 struct UserCalls: ServerCallHandler {
-  /// Which IDs a call is about.
+  /// Whether a call is about user IDs or group IDs.
   enum Kind {
     case user, group
 
@@ -15,12 +15,12 @@ struct UserCalls: ServerCallHandler {
     fileprivate var capability: Credentials.Capability { self == .user ? .setUser : .setGroup }
   }
 
-  /// `cap_user_header_t`.
+  /// The first argument of `capget` and `capset`, with the layout of `cap_user_header_t`.
   struct CapabilityHeader: BitwiseCopyable {
     let version: UInt32
     let process: pid_t
 
-    /// How many `CapabilityWords` go with it; the first version has one.
+    /// How many `CapabilityWords` go with this header: one in the first version of the interface, and two later.
     var count: Int { version == 0x1998_0330 ? 1 : 2 }
   }
 
@@ -31,7 +31,7 @@ struct UserCalls: ServerCallHandler {
     let inheritable: UInt32
   }
 
-  /// `NGROUPS_MAX`.
+  /// The most supplementary groups of a process, which is Linux's `NGROUPS_MAX`.
   private static let mostGroups: Int32 = 65_536
   /// `PR_SET_KEEPCAPS`, `PR_SET_SECUREBITS` and `SO_PEERCRED`.
   private static let (keepCapabilities, setSecureBits, peer): (Int32, Int32, Int32) = (8, 28, 17)
@@ -43,14 +43,14 @@ struct UserCalls: ServerCallHandler {
     nonmutating set { process.credentials = newValue }
   }
 
-  /// The ID in an argument; nil for -1.
+  /// The user or group ID in an argument; nil for -1, which leaves an ID unchanged.
   static func given(_ identifier: UInt32) -> UInt32? { identifier == .max ? nil : identifier }
 
   func read(_ field: KeyPath<Credentials, UInt32>) -> Treatment {
     .answer(Int(credentials[keyPath: field]))
   }
 
-  /// `getresuid` and `getresgid`.
+  /// Handles `getresuid` and `getresgid`.
   func read(_ kind: Kind, into pointers: [Pointer<UInt32>]) -> Treatment {
     let own: Credentials.Identifiers = credentials[keyPath: kind.field]
     let isWritten: Bool = zip([own.real, own.effective, own.saved], pointers).allSatisfy {
@@ -69,7 +69,7 @@ struct UserCalls: ServerCallHandler {
     return .answer(0)
   }
 
-  /// `setfsuid` and `setfsgid`, which return the old ID and never fail.
+  /// Handles `setfsuid` and `setfsgid`, which return the old ID and never fail.
   func changeForFiles(_ kind: Kind, to identifier: UInt32) -> Treatment {
     let old: Credentials.Identifiers = credentials[keyPath: kind.field]
     if identifier != .max, credentials.can(kind.capability) || old.has(identifier) {
@@ -94,7 +94,7 @@ struct UserCalls: ServerCallHandler {
     return .answer(0)
   }
 
-  /// `prctl`, of which only the options matter that keep capabilities through a change of user.
+  /// Executes `prctl`, and notes the options that keep capabilities through a change of user.
   func control(_ option: Int32, value: Int) -> Treatment {
     // `PR_SET_PDEATHSIG`, `PR_GET_PDEATHSIG` and `PR_SET_CHILD_SUBREAPER` act on the real parents.
     if process.isRestored, [1, 2, 36].contains(option) {
@@ -106,7 +106,7 @@ struct UserCalls: ServerCallHandler {
     return Treatment.execute.onSuccess { _ in credentials.keepsCapabilities = keeps }
   }
 
-  /// `capget`.
+  /// Handles `capget`, masking the real capabilities with the virtual ones.
   func readCapabilities(
     _ pointer: Pointer<CapabilityHeader>, into sets: Pointer<CapabilityWords>
   ) -> Treatment {
@@ -127,7 +127,7 @@ struct UserCalls: ServerCallHandler {
     }
   }
 
-  /// `capset`.
+  /// Handles `capset`, and records the new virtual capabilities.
   func setCapabilities(
     _ pointer: Pointer<CapabilityHeader>, to sets: Pointer<CapabilityWords>
   ) -> Treatment {
@@ -145,7 +145,7 @@ struct UserCalls: ServerCallHandler {
     }
   }
 
-  /// Puts a real ID into the header for the length of the call.
+  /// Executes `capget` or `capset` with a real process ID in its header for the duration of the call.
   private func execute(
     _ header: CapabilityHeader, at pointer: Pointer<CapabilityHeader>, naming real: pid_t
   ) -> Treatment {

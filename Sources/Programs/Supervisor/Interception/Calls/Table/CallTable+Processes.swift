@@ -141,7 +141,8 @@ extension CallTable {
   private static let priorityNote: String =
     "It takes a virtual ID, and is otherwise native. Priorities play no part in the schedule."
 
-  /// For a call that is real, but for the process or thread ID in one argument.
+  /// The handling of a call that the real kernel executes, once the virtual ID in the argument at an index is
+  /// translated.
   private static func translating(_ index: Int) -> SystemCall.Handling {
     .partial(.immediate) { ProcessCalls($0).translate($0.slot(index)) }
   }

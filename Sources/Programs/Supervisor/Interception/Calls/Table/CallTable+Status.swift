@@ -126,7 +126,8 @@ extension CallTable {
         unrestored: nil, note: "The answer is that of the real file system.")
   }()
 
-  /// The four calls for one way to name a file.
+  /// The rows of `setxattr`, `removexattr`, `getxattr` and `listxattr` for one way to name a file, such as the prefix
+  /// `f`.
   private static func extendedAttributes(
     prefix: String, first: ArgumentFormat, at path: @escaping @Sendable (CallContext) -> Location
   ) -> [SystemCall] {

@@ -116,7 +116,9 @@ extension CallTable {
       note: "Programs fall back on `io_getevents`."),
   ]
 
-  /// libuv, and so Node, tries rings of these sizes right after it has made an epoll instance, and needs neither.
+  /// The handling of `io_uring_setup`, which always fails, and is reported unless it is only a trial by libuv.
+  ///
+  /// After it has made an epoll instance, libuv (and so Node) tries rings of 64 and 256 entries, and needs neither.
   private static let ringSetup: SystemCall.Handling = SystemCall.Handling(
     support: .refused,
     action: .trap(.immediate) { call in

@@ -3,14 +3,15 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// An open directory, real or below `/proc` or `/sys`, with the listing that is being read.
+/// An open directory, real or below `/proc` or `/sys`, with the listing that the program is reading.
 ///
 /// The real offset counts the entries that were read, so `lseek` needs no trap.
 final class DirectoryFile: OpenFile, @unchecked Sendable {
   /// An entry, with the inode number that `stat` shows and its `DT_` type.
   typealias Entry = (name: [UInt8], inode: Int, type: UInt8)
 
-  /// Taken whole at offset 0, so that a program which removes the entries it has read misses none.
+  /// The directory's entries, read all at once at offset 0, so that a program which removes entries while it reads
+  /// misses none.
   private var listing: [Entry]?
   var hasOwnState: Bool { listing != nil }
 
@@ -22,7 +23,7 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
     return disk.map { DiskCalls(call).beginSync(of: .directory, on: [$0]) } ?? .answer(0)
   }
 
-  /// `getdents64`.
+  /// Handles `getdents64`: writes the next entries that fit into the program's buffer.
   func list(_ path: Location, into buffer: Pointer<UInt8>, room: Int, in call: CallContext)
     -> Treatment
   {
@@ -50,7 +51,7 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
     return call.answer(bytes.count, writingAll: bytes, to: buffer)
   }
 
-  /// A `linux_dirent64`.
+  /// Encodes a directory entry as a `linux_dirent64`.
   private static func record(of entry: Entry, next offset: Int) -> [UInt8] {
     let length: Int = (MemoryLayout<DirectoryEntry>.size + entry.name.count + 8) & ~7
     let head: DirectoryEntry = DirectoryEntry(
@@ -89,7 +90,7 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
 }
 
 extension Descriptor {
-  /// The entries of a directory, which moves its offset.
+  /// Reads all entries of a real directory, which moves the descriptor's offset.
   fileprivate func entries() -> [(head: DirectoryEntry, name: [UInt8])] {
     lseek(number, 0, SEEK_SET)
     var found: [(head: DirectoryEntry, name: [UInt8])] = []

@@ -9,9 +9,10 @@ final class DiskFile: OpenFile, @unchecked Sendable {
   let data: DataFile
   let disk: NodeDisk
   let copy: Descriptor
-  /// Calls look for the files of a shared volume only in the table.
+  /// True for a file of a shared volume, which calls recognize only by its entry in the descriptor table.
   let hasOwnState: Bool
-  /// `O_DIRECT`, which the real file lacks: the buffers of our own writes are not aligned.
+  /// Whether the program has asked for `O_DIRECT`; the real file lacks that flag, since the supervisor's buffers are
+  /// not aligned.
   var isDirect: Bool = false
 
   init(_ copy: Descriptor, of data: DataFile, on disk: NodeDisk, isShared: Bool) {
@@ -28,7 +29,7 @@ final class DiskFile: OpenFile, @unchecked Sendable {
     }
   }
 
-  /// Only a client of NFS can see something else than the real file.
+  /// Decides a read, which the real kernel executes unless this node's NFS cache has an older version of the file.
   func read(_ access: FileAccess, in call: CallContext) -> Treatment {
     guard hasOwnState, copy.flags & O_ACCMODE != O_WRONLY,
       let version = call.host.mount(of: disk)?.volume.server?.copies.version(
@@ -77,7 +78,7 @@ final class DiskFile: OpenFile, @unchecked Sendable {
     .answer(put(bytes, at: end.start, in: call))
   }
 
-  /// Writes in place of the program; returns the count or a negated errno.
+  /// Writes bytes to the file on the program's behalf; returns the count or a negated errno.
   func put(_ bytes: [UInt8], at start: Int, in call: CallContext) -> Int {
     guard start < DiskCalls.largestFile else { return -Int(EFBIG) }
     guard let change = beginWrite(of: bytes.count, at: start, in: call) else { return -Int(ENOSPC) }
@@ -90,7 +91,8 @@ final class DiskFile: OpenFile, @unchecked Sendable {
       of: .contents([(data, UndoLog.everything)], withInode: withInode), on: [disk])
   }
 
-  /// Answers a write that the supervisor has performed; with `O_DSYNC` or `O_SYNC`, after a sync.
+  /// Ends a write that the supervisor has performed: answers with its length, after a sync if the file has `O_DSYNC` or
+  /// `O_SYNC`.
   func endWrite(to range: Range<Int>, flags: Int32, in call: CallContext) -> Treatment {
     guard flags & O_DSYNC != 0 else { return .answer(range.count) }
     call.thread.call?.progress = range.count
@@ -98,7 +100,8 @@ final class DiskFile: OpenFile, @unchecked Sendable {
       of: .contents([(data, range)], withInode: flags & O_SYNC == O_SYNC), on: [disk])
   }
 
-  /// Nil if the disk is full.
+  /// Tells the simulated disk that a write begins, and returns the change to finish with its result; nil if the disk is
+  /// full.
   private func beginWrite(of count: Int, at start: Int, in call: CallContext) -> DiskChange? {
     let range: Range<Int> = start..<min(start + count, DiskCalls.largestFile)
     guard

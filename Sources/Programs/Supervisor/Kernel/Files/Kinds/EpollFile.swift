@@ -4,14 +4,16 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// An epoll instance of a real server: we watch the sockets, and the kernel watches all other files.
+/// An epoll instance of a real server: the supervisor watches the simulated sockets, and the real kernel all other
+/// files.
 final class EpollFile: SimulatedFile, @unchecked Sendable {
-  /// What is watched; neither keeps a file open, so an interest ends with the file's last descriptor.
+  /// A simulated file that an epoll instance watches; it is not kept open, so the interest ends with the file's last
+  /// descriptor.
   enum Source: @unchecked Sendable {
     case socket(Socket)
     case epoll(Nested)
 
-    /// Nil for a file that the kernel can watch.
+    /// Wraps a simulated socket or epoll instance; nil for a file that the real kernel can watch.
     init?(_ file: any OpenFile) {
       if let file = file as? SocketFile {
         self = .socket(file.socket)
@@ -41,7 +43,7 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
   struct Interest: Sendable {
     let source: Source
     var event: EpollEvent
-    /// The `edges` of the socket when it was last reported.
+    /// The socket's count of readiness changes when it was last reported, by which `EPOLLET` reports each change once.
     var seen: Int?
     var isArmed: Bool = true
 
@@ -55,7 +57,7 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
 
   let copy: Descriptor
   var interests: SortedMap<Int32, Interest> = SortedMap()
-  /// Reports begin behind this descriptor, so that a small buffer starves none.
+  /// The descriptor that was reported last; the next report begins after it, so that a small buffer starves none.
   private var lastReported: Int32 = -1
 
   init(_ copy: Descriptor) {
@@ -67,7 +69,7 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
     return isReady ? PollEvents.readable : copy.ready(for: PollEvents.readable)
   }
 
-  /// Whether another instance is among its interests, or among theirs.
+  /// Whether this epoll instance watches another one, directly or through nested instances.
   func watches(_ other: EpollFile) -> Bool {
     interests.values.compactMap { $0.source.object as? EpollFile }.contains {
       $0 === other || $0.watches(other)
@@ -86,7 +88,7 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
     }
   }
 
-  /// What `epoll_wait` returns now.
+  /// Returns the events that `epoll_wait` reports now, and marks them as reported.
   func take(atMost limit: Int) -> [EpollEvent] {
     var ordered: [Int32] = []
     for (number, interest) in interests where pending(interest) != 0 { ordered.append(number) }

@@ -3,13 +3,17 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// The program's stdout, stderr or assertions, or the output of a command; bytes are taken straight from memory.
+/// The program's stdout, stderr or file of assertions, or the output of a command, whose writes the supervisor
+/// captures.
+///
+/// The bytes are copied straight from the program's memory.
 final class OutputFile: OpenFile {
-  /// What one write can put into stdout or stderr, which are read between any two calls.
+  /// The most bytes that one write puts into stdout or stderr: the capacity of a pipe that is emptied between any two
+  /// calls.
   private static let pipeCapacity: Int = 65_536
 
   private let copy: Descriptor
-  /// Its number among the `Streams`.
+  /// The number of this output among the program's `Streams`.
   private let stream: Int
   var isSeekable: Bool { false }
 
@@ -20,6 +24,8 @@ final class OutputFile: OpenFile {
 
   func events(among wanted: Int32) -> Int32 { PollEvents.writable }
 
+  /// Captures the bytes of a write.
+  ///
   /// A write that overfills the pipe is short, or goes on once other threads have had their chance.
   func write(_ access: FileAccess, in call: CallContext) -> Treatment {
     guard stream != 0 || call.clock.maySend else { return .postpone }
@@ -44,7 +50,7 @@ final class OutputFile: OpenFile {
     add(bytes, in: call) ? .answer(bytes.count) : .hold(.nothing)
   }
 
-  /// Adds bytes to the stream; false if that ends the program.
+  /// Adds bytes to the captured output; returns false if that exceeds the limit and so ends the program.
   private func add(_ bytes: [UInt8], in call: CallContext) -> Bool {
     call.clock.noteOutput()
     call.thread.load.noteLogging()

@@ -1,7 +1,7 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// A simulated file that is at most readable.
+/// A simulated file that can become readable but never writable, such as a timerfd.
 protocol ReadableFile: SimulatedFile {
   var placeholder: Placeholder { get }
 }
@@ -10,7 +10,7 @@ extension ReadableFile {
   var events: Int32 { placeholder.isReadable ? POLLIN : 0 }
 }
 
-/// Our copy of the eventfd that a program holds for a simulated file.
+/// The supervisor's duplicate of the real eventfd that a program holds in place of a simulated file.
 ///
 /// It is readable exactly when the file is, so that poll and the kernel's epoll need to know nothing more.
 final class Placeholder {
@@ -36,7 +36,7 @@ final class Placeholder {
   }
 }
 
-/// A timerfd.
+/// A simulated timerfd, which expires on virtual time.
 final class TimerFile: ReadableFile, @unchecked Sendable {
   let placeholder: Placeholder
   var timer: IntervalTimer
@@ -53,7 +53,7 @@ final class TimerFile: ReadableFile, @unchecked Sendable {
   }
 }
 
-/// A signalfd.
+/// A simulated signalfd, which reports the pending signals in its mask.
 final class SignalFile: ReadableFile, @unchecked Sendable {
   let placeholder: Placeholder
   var mask: UInt64

@@ -2,7 +2,9 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// A file below `/proc` or `/sys`; the real file holds its text as of the last read from its start.
+/// An open file below a node's simulated `/proc` or `/sys`.
+///
+/// Its text is written into a real file whenever the program reads from the start.
 final class ProcFile: OpenFile {
   private let copy: Descriptor
   private let path: String
@@ -31,7 +33,7 @@ final class ProcFile: OpenFile {
     store(bytes, in: call)
   }
 
-  /// Nil once its process has gone.
+  /// The entry of `/proc` or `/sys` that this file shows; nil once the process that it describes has gone.
   private func entry(in call: CallContext) -> ProcEntry? { ProcCalls(call).entry(at: path) }
 
   private func refresh(in call: CallContext) -> Bool {

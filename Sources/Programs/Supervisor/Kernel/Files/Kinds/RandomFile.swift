@@ -4,7 +4,7 @@ import OrreryPlatform
 
 /// `/dev/random` or `/dev/urandom`, whose bytes come from the seed.
 final class RandomFile: OpenFile {
-  /// The device numbers 1:8 and 1:9.
+  /// The device numbers of `/dev/random` (1:8) and `/dev/urandom` (1:9).
   static let devices: [dev_t] = [0x108, 0x109]
 
   func read(_ access: FileAccess, in call: CallContext) -> Treatment {
@@ -21,7 +21,7 @@ final class RandomFile: OpenFile {
     call.kernel.randomness.bytes(count: min(limit, CopyCalls.most.ofStream))
   }
 
-  /// Fills a buffer with seeded bytes; like the kernel, with fewer than a huge one holds.
+  /// Fills a program's buffer with seeded random bytes; like Linux, it gives at most 32 MiB in one call.
   static func fill(_ buffer: IOVector, in call: CallContext) -> Treatment {
     let bytes: [UInt8] = call.kernel.randomness.bytes(count: min(max(0, buffer.length), 1 << 25))
     return call.answer(bytes.count, writingAll: bytes, to: buffer.base)

@@ -20,7 +20,7 @@ final class SocketFile: SimulatedFile, @unchecked Sendable {
   deinit { stack.close(socket) }
 
   var events: Int32 { socket.events }
-  /// The number by which the tables of its stack name it.
+  /// The inode number under which the socket appears in `/proc/net`.
   var inodeNumber: Int { socket.inode }
   var isSocket: Bool { true }
 

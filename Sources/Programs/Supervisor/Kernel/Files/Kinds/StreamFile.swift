@@ -3,13 +3,14 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// A real file that may wait: a pipe, a Unix socket, an eventfd or a pidfd.
+/// An open real file on which a call may block: a pipe, a Unix socket, an eventfd or a pidfd.
 ///
-/// Our copy of its descriptor tells whether a call would wait; such a call is held.
+/// The supervisor's duplicate of its descriptor tells whether a call would block, and such a call is held until it
+/// would not.
 final class StreamFile: OpenFile {
   /// A write of at most this many bytes to a pipe that is ready does not wait.
   private static let atomicWrite: Int = 4_096
-  /// Nor does a `sendmsg` of this many to a Unix socket with the default buffer.
+  /// A `sendmsg` of at most this many bytes to a ready Unix socket with the default buffer does not block.
   private static let wholeMessage: Int = 131_072
 
   let copy: Descriptor
@@ -45,7 +46,7 @@ final class StreamFile: OpenFile {
     return call.isInterrupted() ? .execute : .hold(.change)
   }
 
-  /// `MSG_WAITALL` would wait half way, so we read the parts ourselves; nil if there is no need.
+  /// Carries out a read with `MSG_WAITALL` in parts, since the real call would block half way; nil if it would not.
   private func read(whole buffer: IOVector, in call: CallContext) -> Treatment? {
     var done: Int = call.thread.call?.progress ?? 0
     let count: Int = min(copy.unreadCount, buffer.length - done)
@@ -86,7 +87,7 @@ final class StreamFile: OpenFile {
     return write(inParts: bytes, in: call)
   }
 
-  /// A long write would wait half way, so we make it ourselves, in parts as the reader makes room.
+  /// Carries out a long write in parts as the reader makes room, since the real call would block half way.
   private func write(inParts bytes: [UInt8], in call: CallContext) -> Treatment {
     var done: Int = call.thread.call?.progress ?? 0
     while done < bytes.count, case let events = copy.ready(for: POLLOUT), events != 0 {

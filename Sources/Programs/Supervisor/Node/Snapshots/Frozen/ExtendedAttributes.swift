@@ -2,7 +2,8 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Those of a file that a program can tell: its own, and the one by which an overlay's folder hides the lower layers.
+/// The extended attributes of a real file that can affect a program: its own, and overlayfs's marker of an opaque
+/// folder.
 struct ExtendedAttributes: Equatable {
   private var values: [[UInt8]: [UInt8]] = [:]
 
@@ -21,10 +22,11 @@ struct ExtendedAttributes: Equatable {
   }
 
   var names: [[UInt8]] { values.keys.sorted { $0.lexicographicallyPrecedes($1) } }
-  /// Each name, and then its value.
+  /// The attributes as a flat list in the order of their names: each name, followed by its value.
   var bytes: [[UInt8]] { names.flatMap { [$0, values[$0] ?? []] } }
 
-  /// The call takes a buffer's address and size, and without a buffer tells the size that it needs.
+  /// Returns the bytes that an xattr call gives; the call takes a buffer's address and size, and without one returns
+  /// the size needed.
   private static func answer(of call: (Int, Int) -> Int) -> [UInt8] {
     guard case let size = call(0, 0), size > 0 else { return [] }
     return [UInt8](unsafeUninitializedCapacity: size) { buffer, filled in

@@ -2,10 +2,10 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The bytes of a regular file, without its holes.
+/// A snapshot's copy of the bytes of a regular file, without its holes.
 struct FrozenContents {
   private static let chunk: Int = 64 << 10
-  /// `FALLOC_FL_PUNCH_HOLE` and `FALLOC_FL_KEEP_SIZE`.
+  /// The mode of `fallocate` that punches a hole: `FALLOC_FL_PUNCH_HOLE` with `FALLOC_FL_KEEP_SIZE`.
   private static let punchHole: Int = 3
 
   private let size: Int
@@ -26,7 +26,8 @@ struct FrozenContents {
     }
   }
 
-  /// Compares the bytes, since a store through a mapping changes no time of the file.
+  /// Rewrites the parts of a file that differ from the saved bytes; its times cannot tell, since a store through a
+  /// mapping changes none.
   ///
   /// An unchanged file is not opened for writing, which a running program's own would refuse.
   func restore(into named: Descriptor) throws(SnapshotObstacle) {

@@ -3,10 +3,11 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// All open files of a node, and who has each under which number: its processes, and the supervisor.
+/// A snapshot's record of all open files of a node, and of which process, or the supervisor, has each under which
+/// descriptor.
 struct FrozenDescriptors {
   private let view: FileView?
-  /// A path for each regular file that is rewound.
+  /// A path for each regular file whose contents the snapshot restores, by inode.
   private let paths: [Inode: String]
   private var files: [FrozenFile] = []
   private var indicesByInode: [Inode: [Int]] = [:]
@@ -17,7 +18,7 @@ struct FrozenDescriptors {
     (self.view, paths) = (view, Dictionary(folders.flatMap(\.files)) { first, _ in first })
   }
 
-  /// Those that this process has now.
+  /// The descriptors that the supervisor's own process has open now, with their inodes.
   static var ownNumbers: [(number: Int32, inode: Inode)] {
     FileTree.names(in: "/proc/self/fd").compactMap { name in
       var status: stat = stat()
@@ -49,7 +50,8 @@ struct FrozenDescriptors {
     tables.append(table)
   }
 
-  /// Takes in those of our descriptors that are about the node: copies, ends of pipes and files of its disk.
+  /// Adds those of the supervisor's own descriptors that belong to the node: duplicates, ends of pipes and files of its
+  /// disk.
   mutating func add(own numbers: [(number: Int32, inode: Inode)]) {
     for (number, inode) in numbers where indicesByInode[inode] != nil || paths[inode] != nil {
       let copy: Descriptor = Descriptor(owning: fcntl(number, F_DUPFD_CLOEXEC, 0))
@@ -112,7 +114,7 @@ struct FrozenDescriptors {
     throw SnapshotObstacle("a process has \(path) open")
   }
 
-  /// Closes them everywhere; our numbers stay taken.
+  /// Saves the state of all open files and closes them everywhere; the supervisor's descriptor numbers stay reserved.
   mutating func freeze() throws(SnapshotObstacle) {
     for file in files.filter(\.isEpoll) + files.filter({ !$0.isEpoll }) {
       try file.drain(among: files)
@@ -124,7 +126,7 @@ struct FrozenDescriptors {
     for (number, _) in own { try replace(number, by: filler) }
   }
 
-  /// Returns the inode that each file had, and the one that it has.
+  /// Opens all files again under their old descriptors, and returns each file's old and new inode.
   func restore() throws(SnapshotObstacle) -> [(Inode, Inode)] {
     var (ends, opened): ([Inode: [Descriptor]], [Descriptor]) = ([:], [])
     for file in files { opened.append(try file.reopen(sharing: &ends, in: view)) }

@@ -2,14 +2,16 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// What the kernel's side of an epoll instance watches, and which of that it is about to report.
+/// A snapshot's record of the files that a real epoll instance watches, and of which it is about to report.
 struct FrozenEpoll {
   private typealias Interest = (number: Int, event: EpollEvent)
 
   private var quiet: [Interest] = []
-  /// In the order of the kernel's ready list.
+  /// The interests that have an event to report, in the order of the kernel's ready list.
   private var ready: [Interest] = []
 
+  /// Reads the interests of an epoll instance from its `fdinfo`.
+  ///
   /// The kernel knows an interest by its file and its number, so the process must still have both.
   init(_ details: DescriptorDetails, of process: TracedProcess) throws(SnapshotObstacle) {
     for words in details.lines("tfd:") {
@@ -35,7 +37,9 @@ struct FrozenEpoll {
     }
   }
 
-  /// Adding an interest makes an edge, which the program has already seen unless the interest was ready.
+  /// Adds the saved interests to a new epoll instance, so that only those which were ready report an event.
+  ///
+  /// Adding an interest makes an edge, which for the others the program has already seen.
   func restore(into instance: Descriptor, numbered own: Int32, by inject: Injector)
     throws(SnapshotObstacle)
   {
@@ -57,7 +61,8 @@ struct FrozenEpoll {
     try add(ready)
   }
 
-  /// Most files are writable; an empty pipe gets a byte for a moment.
+  /// Makes a one-shot interest fire so that it is disarmed; most files are writable, and an empty pipe gets a byte for
+  /// a moment.
   private func fire(_ file: Descriptor, in instance: Descriptor) throws(SnapshotObstacle) {
     guard takeEvents(of: instance).isEmpty else { return }
     var byte: UInt8 = 0

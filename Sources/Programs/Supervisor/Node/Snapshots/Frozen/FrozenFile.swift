@@ -2,10 +2,13 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// An open file description; each branch gets a new one, so its last close, its locks and its offset are its own.
+/// A snapshot's record of an open file description.
+///
+/// Each run from the snapshot opens it anew, so that its last close, its locks and its offset are that run's own.
 final class FrozenFile {
   enum Kind {
-    /// It has no state but its flags: a device, or the placeholder of a simulated socket.
+    /// A file with no state but its flags, which all runs share: a device, or the real descriptor that stands for a
+    /// simulated socket.
     case shared
     case named(find: () -> Descriptor?)
     case nameless(FrozenContents, mode: mode_t)
@@ -17,14 +20,14 @@ final class FrozenFile {
 
   /// `F_SETPIPE_SZ` and `F_GETPIPE_SZ`.
   static let (setCapacity, getCapacity): (Int32, Int32) = (1_031, 1_032)
-  /// `O_LARGEFILE`, which an end of a pipe has only if it was opened by a path.
+  /// The flag `O_LARGEFILE`, which an end of a pipe has only if it was opened by a path.
   private static let wasOpened: Int32 = Architecture.largeFileFlag
 
   let inode: Inode
-  /// The first process that has it; nil if only we do.
+  /// The first process that has the file open, and its descriptor there; nil if only the supervisor has it.
   let holder: (process: FrozenProcess, number: Int32)?
   private(set) var kind: Kind
-  /// The original, for as long as it is needed.
+  /// A duplicate of the original descriptor, which is kept only for as long as restoring needs it.
   private(set) var copy: Descriptor?
   private let flags: Int32
   private let offset: Int
@@ -36,7 +39,8 @@ final class FrozenFile {
 
   var isEpoll: Bool { if case .epoll = kind { true } else { false } }
 
-  /// Reads what cannot be read without a change; epoll instances come first.
+  /// Saves the state that can only be read destructively, such as a pipe's unread bytes; call it for epoll instances
+  /// first.
   func drain(among all: [FrozenFile]) throws(SnapshotObstacle) {
     guard let copy else { return }
     switch kind {
@@ -78,7 +82,8 @@ final class FrozenFile {
     }
   }
 
-  /// `ends` has the pipes and sockets that have been made, by their old inodes.
+  /// Opens the file anew with its saved flags and offset; `ends` has the pipes and socket pairs made so far, by their
+  /// old inodes.
   func reopen(sharing ends: inout [Inode: [Descriptor]], in view: FileView?)
     throws(SnapshotObstacle) -> Descriptor
   {

@@ -2,15 +2,15 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// A tree of files that is rewound in place, since the frozen processes have it mounted.
+/// A snapshot's copy of a tree of files, which is restored in place since the frozen processes have it mounted.
 ///
-/// A file that a branch has removed comes back with another inode; `moves` tells which.
+/// A file that a run has removed comes back with another inode; `moves` tells which.
 struct FrozenFolder {
   private struct Entry {
     let path: String
     let status: stat
     let link: String?
-    /// As programs see it; nil for a whiteout.
+    /// The entry's inode as programs see it; nil for an overlay's whiteout.
     var inode: Inode?
     var contents: FrozenContents?
     var attributes: ExtendedAttributes?
@@ -37,14 +37,14 @@ struct FrozenFolder {
     }
   }
 
-  /// A path for each regular file.
+  /// The inode and the real path of each regular file in the tree.
   var files: [(Inode, String)] {
     entries.filter { $0.contents != nil }.compactMap { entry in
       entry.inode.map { ($0, root + entry.path) }
     }
   }
 
-  /// The inode that each entry had, and the one that it has.
+  /// For each entry, the inode that it had when the snapshot was taken and the one that it has now.
   var moves: [(Inode, Inode)] {
     entries.compactMap { entry in
       guard let old = entry.inode, let new = FileTree.status(of: root + entry.path) else {
@@ -78,7 +78,7 @@ struct FrozenFolder {
     }
   }
 
-  /// Returns the paths that stay.
+  /// Removes the entries that were created or replaced since the snapshot, and returns the paths of the others.
   private func removeNewEntries() throws(SnapshotObstacle) -> Set<String> {
     let saved: [String: Entry] = Dictionary(entries.map { ($0.path, $0) }) { first, _ in first }
     var kept: Set<String> = []
@@ -118,7 +118,7 @@ struct FrozenFolder {
       Descriptor.open(root + path, flags: Linux.pathOnly | O_NOFOLLOW), "opening a file")
   }
 
-  /// Each folder comes before its entries; what is mounted in the tree is left out.
+  /// Lists the tree's entries, each folder before its contents; what is mounted in the tree is left out.
   private func walk() throws(SnapshotObstacle) -> [Entry] {
     var (found, paths): ([Entry], [String]) = ([], ["/."])
     let top: Descriptor = try SnapshotObstacle.need(

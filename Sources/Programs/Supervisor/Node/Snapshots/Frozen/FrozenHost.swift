@@ -3,18 +3,18 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// All of a node that lives in the real kernel, and so is not copied by a fork of the supervisor.
+/// A snapshot's record of all that a node has in the real kernel, which a fork of the supervisor does not copy.
 final class FrozenHost {
   private let host: Host
   private var processes: [FrozenProcess] = []
   private var folders: [FrozenFolder] = []
-  /// They keep the paths of the temporary file systems valid.
+  /// Descriptors of the node's tmpfs mounts, which keep the paths valid by which their files are restored.
   private var mounts: [Descriptor] = []
   private var descriptors: FrozenDescriptors
 
   private var kernel: SimulatedKernel? { host.program?.kernel }
 
-  /// Only looks, so the run can go on after an obstacle.
+  /// Records a node's state without changing it, so that the run can go on if that throws.
   init(
     _ host: Host, own: [(number: Int32, inode: Inode)], within budget: inout SnapshotBudget
   ) throws(SnapshotObstacle) {
@@ -55,10 +55,10 @@ final class FrozenHost {
     }
   }
 
-  /// The supervisor's descriptors that it restores.
+  /// The supervisor's own descriptors that are opened anew when this node is restored.
   var ownNumbers: [Int32] { descriptors.restoredNumbers }
 
-  /// From here on only branches can run.
+  /// Freezes the node's processes and closes their files, after which only forks of them can run.
   func freeze(within budget: inout SnapshotBudget) throws(SnapshotObstacle) {
     // A file that a branch makes again may get the inode of an orphan that is gone.
     for disk in host.ownDisks { disk.releaseOrphans() }
@@ -75,14 +75,14 @@ final class FrozenHost {
     host.stop()
   }
 
-  /// The first process leads the group.
+  /// Forks each frozen process into a new process group that the first leads, and returns the forks' real IDs.
   func forkProcesses() throws(SnapshotObstacle) -> [pid_t] {
     var forks: [pid_t] = []
     for process in processes { forks.append(try process.fork(into: forks.first ?? 0)) }
     return forks
   }
 
-  /// Makes the host run again in a branch, with forks of its processes.
+  /// Makes the node run again from its snapshot, with the given forks of its frozen processes.
   func restore(with forks: [pid_t]) throws(SnapshotObstacle) {
     assert(forks.count == processes.count, "each frozen process has one fork")
     for path in kernel == nil ? [] : host.layout.diskFolders {

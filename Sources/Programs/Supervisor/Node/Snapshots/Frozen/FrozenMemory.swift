@@ -2,23 +2,27 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The memory of a process that `fork` does not copy: shared mappings, and what `madvise` has excluded.
+/// A snapshot's record of a process's memory that `fork` does not copy: shared mappings, and what `madvise` has
+/// excluded.
 struct FrozenMemory {
-  /// The flag in `smaps`, its advice (`MADV_DONTFORK`, `MADV_WIPEONFORK`); the next number undoes that.
+  /// The ways to exclude memory from a fork, each with its flag in `smaps` and its advice, `MADV_DONTFORK` or
+  /// `MADV_WIPEONFORK`.
+  ///
+  /// The advice with the next number undoes each.
   private static let exclusions: [(flag: String, advice: Int)] = [("dc", 10), ("wf", 18)]
   private static let (page, removal): (Int, Int) = (4_096, 9)
 
   private var excluded: [(addresses: Range<Int>, advice: Int)] = []
-  /// What `mlock` has locked, which a fork does not inherit.
+  /// The address ranges that `mlock` has locked, which a fork does not inherit.
   private var locked: [Range<Int>] = []
-  /// Mappings of files with a name, whose contents their folder restores.
+  /// The shared mappings of files that have a name, whose contents are restored with their folder.
   private var named: [(mapping: Mapping, inode: Inode, mayWrite: Bool)] = []
   /// The files behind private mappings.
   private var backing: [(file: Descriptor, status: stat)] = []
   private var nameless: [Mapping] = []
   private var contents: [(address: Int, bytes: [UInt8])] = []
 
-  /// `seen` has the mappings that other processes take care of.
+  /// Reads a process's mappings; `seen` has those that another process's record already covers, and gets the new ones.
   init(of process: TracedProcess, in view: FileView, besides seen: inout Set<String>)
     throws(SnapshotObstacle)
   {
@@ -62,6 +66,8 @@ struct FrozenMemory {
     if mayWrite { nameless.append(mapping) }
   }
 
+  /// Throws if a file that the process maps privately has changed since the snapshot.
+  ///
   /// A write to a file shows through its private mappings, and a truncation destroys their pages.
   func requireUnchangedFiles() throws(SnapshotObstacle) {
     for (file, old) in backing {
@@ -72,7 +78,7 @@ struct FrozenMemory {
     }
   }
 
-  /// The IDs of its System V segments.
+  /// The IDs of the System V shared memory segments that the process has attached.
   var segments: [Int] { nameless.filter { $0.path.hasPrefix("/SYSV") }.map { Int($0.inode) } }
 
   mutating func freeze(by inject: Injector, within budget: inout SnapshotBudget)
@@ -124,7 +130,7 @@ struct FrozenMemory {
 }
 
 extension Mapping {
-  /// Equal for mappings of the same pages.
+  /// A key that is equal for mappings of the same pages.
   fileprivate var identity: String { "\(device) \(inode) \(offset) \(addresses.count) \(path)" }
 }
 #endif

@@ -3,16 +3,16 @@ import CSupervisor
 import OrreryLinux
 import OrreryPlatform
 
-/// A process that never runs again; each branch gets a fork of it.
+/// A process of a snapshot, which never runs again; each run from the snapshot gets a fork of it.
 ///
-/// It closes its descriptors, so that it holds no lock and no end of a pipe. It keeps its IDs reserved, which its
-/// forks still have in their memory.
+/// It closes its descriptors, so that it holds no lock and no end of a pipe. It keeps its IDs reserved, which its forks
+/// still have in their memory.
 final class FrozenProcess {
   /// `PR_SET_PDEATHSIG`, `PR_GET_PDEATHSIG` and `PR_GET_CHILD_SUBREAPER`.
   private static let (setDeathSignal, getDeathSignal, getSubreaper): (Int, Int, Int) = (1, 2, 37)
 
   let process: TracedProcess
-  /// Acts on the original, and in a branch on the fork.
+  /// Executes system calls in the frozen process, or after `adopt` in its fork.
   private(set) var inject: Injector
   let kernel: SimulatedKernel
   private let directory: (path: String, inode: Inode?)
@@ -21,11 +21,11 @@ final class FrozenProcess {
   private var deathSignal: Int32 = 0
   private var sharedObjects: [Int32] = []
 
-  /// The System V segments that it restores, and for the first process all that there are.
+  /// How many System V shared memory segments this process restores.
   var segmentCount: Int { memory.segments.count }
   var segmentsOfNode: Int { Int(sharedObjects.last ?? 0) }
 
-  /// Changes nothing yet.
+  /// Checks that a process can be frozen and reads its state, without changing anything yet.
   init(_ process: TracedProcess, of kernel: SimulatedKernel, besides seen: inout Set<String>)
     throws(SnapshotObstacle)
   {
@@ -58,7 +58,9 @@ final class FrozenProcess {
     sharedObjects = try surveySharedObjects()
   }
 
-  /// The number of System V segments and the modes of its own; a removal cannot be undone.
+  /// Returns the modes of the process's System V segments, and for the first process the node's number of segments.
+  ///
+  /// These must not change between runs, since a removal cannot be undone.
   private func surveySharedObjects() throws(SnapshotObstacle) -> [Int32] {
     func field(_ index: Int, of call: RealCall, _ arguments: Int...) throws(SnapshotObstacle)
       -> Int32
@@ -79,12 +81,13 @@ final class FrozenProcess {
     return found + [try field(0, of: .controlSegment, 0, segmentTotals)]
   }
 
-  /// A fork that has ended stays its zombie until then.
+  /// Reaps the forks from earlier runs, which stay zombies of the frozen process until then.
   func reapForks() {
     while (try? inject(.wait, -1, 0, Int(WNOHANG | Linux.allChildren))) ?? 0 > 0 {}
   }
 
-  /// Makes a fork in a process group, zero for its own, which waits untraced until a branch adopts it.
+  /// Forks the frozen process into a process group, or a new one for zero; the fork waits untraced until a branch
+  /// adopts it.
   func fork(into group: pid_t) throws(SnapshotObstacle) -> pid_t {
     reapForks()
     try memory.requireUnchangedFiles()
@@ -98,7 +101,7 @@ final class FrozenProcess {
     return child.thread.identifier
   }
 
-  /// Takes over a fork, in the branch.
+  /// Begins to trace a fork of the frozen process, which takes its place in the restored run.
   func adopt(_ identifier: pid_t) throws(SnapshotObstacle) {
     inject = inject.moved(to: identifier)
     try SnapshotObstacle.unless(
@@ -111,7 +114,7 @@ final class FrozenProcess {
     }
   }
 
-  /// Call while the fork of the parent has no descriptors.
+  /// Creates the stand-in for which the restored parent will wait; call it while the parent's fork has no descriptors.
   func makeProxyChild(below parent: FrozenProcess) throws(SnapshotObstacle) {
     process.proxy = ProxyChild(
       try parent.inject.clone(flags: Int(process.exitSignal)), deathSignal: deathSignal)
@@ -119,7 +122,8 @@ final class FrozenProcess {
 
   func restoreMemory() throws(SnapshotObstacle) { try memory.restore(by: inject, in: kernel.view) }
 
-  /// The last step, after which nothing can be injected.
+  /// Recreates the process's threads in its fork; this is the last step of restoring, after which no call can be
+  /// injected.
   func restoreThreads() throws(SnapshotObstacle) {
     let name: [UInt8] = inject.thread.realName
     for thread in threads { try thread.recreate(by: inject, named: name) }
@@ -129,7 +133,9 @@ final class FrozenProcess {
 }
 
 extension TracedThread {
-  /// Such a mutex holds its real ID, so in a branch the kernel would not mark the mutex at its death.
+  /// Whether the thread owns a robust mutex, which rules out a snapshot.
+  ///
+  /// The mutex holds the thread's real ID, so the kernel would not mark it when a restored thread dies.
   fileprivate var ownsRobustMutex: Bool {
     var list: [Int] = [0, 0]
     list.withUnsafeMutableBytes {
@@ -140,7 +146,7 @@ extension TracedThread {
     return read(Pointer<Int>(list[0])) ?? list[0] != list[0]
   }
 
-  /// Whether its registers are all that the kernel has of what it is doing.
+  /// Whether the thread can be frozen, because its registers are all that the real kernel has of what it is doing.
   fileprivate var isAtRest: Bool {
     (call != nil || preemption.deadline != nil) && sequel == nil && call?.standIn == nil
       && !awaitsInterruption

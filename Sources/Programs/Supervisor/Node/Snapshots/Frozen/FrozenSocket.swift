@@ -2,17 +2,17 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// A Unix socket that is not connected, or one end of a `socketpair`; nothing waits in it.
+/// A snapshot's record of a Unix socket without unread data, which is either unconnected or one end of a `socketpair`.
 struct FrozenSocket {
-  /// `SO_PASSCRED` is 16.
+  /// The socket options that are saved and restored; 16 is `SO_PASSCRED`.
   private static let options: [Int32] = [SO_SNDBUF, SO_RCVBUF, SO_SNDTIMEO, SO_RCVTIMEO, 16]
-  /// `POLLRDHUP`.
+  /// The poll event `POLLRDHUP`, which says that the peer has shut down its sending side.
   private static let halfClosed: Int32 = 0x2000
 
   let type: Int32
-  /// The `sockaddr_un` of one that is not connected; without a name it has two bytes.
+  /// The `sockaddr_un` of an unconnected socket, which has two bytes if it is unbound; nil for an end of a pair.
   let address: [UInt8]?
-  /// Nil unless it listens.
+  /// The backlog of a listening socket; nil if it does not listen.
   private let backlog: Int32?
   private let path: String?
   private let values: [[Int32]]
@@ -44,7 +44,7 @@ struct FrozenSocket {
       "the socket \(name) has moved")
   }
 
-  /// Binds a new socket in place of the old one's file.
+  /// Creates a new socket in the restored process, and binds it to the address in place of the old socket's file.
   func make(at address: [UInt8], by inject: Injector, in view: FileView) throws(SnapshotObstacle)
     -> Descriptor
   {

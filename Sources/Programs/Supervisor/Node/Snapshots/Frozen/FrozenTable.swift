@@ -2,7 +2,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The `fdinfo` of one descriptor.
+/// The parsed `/proc/PID/fdinfo` file of one descriptor.
 struct DescriptorDetails {
   private let rows: [[String]]
 
@@ -12,7 +12,7 @@ struct DescriptorDetails {
     }
   }
 
-  /// The words behind a label, for each line with it.
+  /// For each line that begins with a label, the words that follow the label.
   func lines(_ label: String) -> [[String]] {
     rows.filter { $0.first == label }.map { Array($0.dropFirst()) }
   }
@@ -22,17 +22,20 @@ struct DescriptorDetails {
   }
 }
 
-/// The descriptors and file locks of one process; a fork receives its files through a socket.
+/// A snapshot's record of the descriptors and file locks of one process, whose fork receives its files through a
+/// socket.
 struct FrozenTable {
-  /// `SCM_MAX_FD` is 253, and an even count needs no padding.
+  /// How many descriptors are sent in one message; `SCM_MAX_FD` is 253, and an even count needs no padding.
   private static let batch: Int = 252
 
   private let owner: FrozenProcess
-  /// By number: the place of the file among those of the node.
+  /// For each descriptor number: the index of its file among the node's, and its close-on-exec flag; nil if it is
+  /// closed.
   private var slots: [(file: Int, closesOnExec: Bool)?] = [nil, nil]
-  /// A `flock` structure with its command of `fcntl`, or else an operation of `flock`.
+  /// The file locks to take again: a command of `fcntl` with the words of its `struct flock`, or an operation of
+  /// `flock` without.
   private var locks: [(number: Int, command: Int32, range: [Int]?)] = []
-  /// The other end has the number behind all slots.
+  /// The supervisor's end of the socket that carries the files; the process's end has the descriptor after all `slots`.
   private var channel: Descriptor?
 
   init(of owner: FrozenProcess) {
@@ -70,6 +73,8 @@ struct FrozenTable {
     channel = try inject.take(ends[0])
   }
 
+  /// Gives the process's fork its files under their old descriptors, and takes its locks again.
+  ///
   /// Received files take the lowest free numbers, so the gaps are filled first and closed afterwards.
   func restore(from files: [Descriptor]) throws(SnapshotObstacle) {
     guard let channel else { preconditionFailure("only what is frozen is restored") }

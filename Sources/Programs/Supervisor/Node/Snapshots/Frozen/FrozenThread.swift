@@ -2,9 +2,10 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// What the kernel knows of a thread, none of which but the first one's survives `fork`.
+/// A snapshot's record of what the real kernel knows of a thread, since only a process's first thread survives `fork`.
 struct FrozenThread {
-  /// `CLONE_VM`, `_FS`, `_FILES`, `_SIGHAND`, `_THREAD`, `_SYSVSEM` and `_CHILD_CLEARTID`.
+  /// The flags of `clone` for a new thread: `CLONE_VM`, `_FS`, `_FILES`, `_SIGHAND`, `_THREAD`, `_SYSVSEM` and
+  /// `_CHILD_CLEARTID`.
   private static let cloneFlags: Int = 0x25_0f00
   /// `PR_SET_NAME` and `PR_GET_TID_ADDRESS`.
   private static let (setName, getExitWord): (Int, Int) = (15, 40)
@@ -15,16 +16,17 @@ struct FrozenThread {
   private let mask: UInt64
   private let name: [UInt8]
   private let supervisor: pid_t = getpid()
-  /// Each of `Registers.furtherSets`; empty if it cannot be read.
+  /// The bytes of each register set in `Registers.furtherSets`, such as the vector registers; empty for one that cannot
+  /// be read.
   private let vectors: [[UInt8]]
   private var pending: [(signal: SignalInfo, isShared: Bool)] = []
   private var signalStack: stack_t = stack_t()
-  /// The address that the kernel clears at its exit.
+  /// The address of the word that the kernel clears when the thread exits, on which `pthread_join` waits.
   private var exitWord: Int = 0
-  /// The head of its list of robust futexes, and the size of that head.
+  /// The address of the head of the thread's list of robust futexes, and the size of that head.
   private var robustList: (head: Int, size: Int) = (0, 0)
 
-  /// Blocks all of its signals.
+  /// Saves a thread's registers and pending signals, and then blocks all of its signals.
   init(_ thread: TracedThread) {
     thread.transferRegisters(.getRegisters)
     (self.thread, registers, mask, name) = (
@@ -48,7 +50,7 @@ struct FrozenThread {
     thread.signalMask = .max
   }
 
-  /// Asks it for what only it can tell.
+  /// Saves, by injected calls, what only the thread itself can ask for: its signal stack, exit word and robust list.
   mutating func question(by first: Injector) throws(SnapshotObstacle) {
     let inject: Injector = first.moved(to: thread.identifier)
     try SnapshotObstacle.unless(!vectors.contains([]), "the vector registers cannot be read")
@@ -62,7 +64,7 @@ struct FrozenThread {
     robustList = (head: list[0], size: list[1])
   }
 
-  /// Makes it again in a fork of its process.
+  /// Creates the thread again in a fork of its process, with its name, signal stack and pending signals.
   func recreate(by first: Injector, named firstName: [UInt8]) throws(SnapshotObstacle) {
     let inject: Injector =
       isFirst ? first : try first.clone(flags: Self.cloneFlags, clearing: exitWord)
@@ -88,7 +90,7 @@ struct FrozenThread {
     }
   }
 
-  /// Brings the new thread to the stop at which the old one was.
+  /// Restores the new thread's registers, and brings it to the ptrace stop at which the old one was.
   func settle(by first: Injector) throws(SnapshotObstacle) {
     for ((set, _), bytes) in zip(Registers.furtherSets, vectors) {
       let count: Int? = TraceRequest.setRegisterSet.transfer(

@@ -2,7 +2,7 @@
 import OrreryDisk
 import OrreryLinux
 
-/// The files of a shared volume, and those of the supervisor's descriptors for them that no process shares.
+/// A snapshot's record of a shared volume: its files, and the supervisor's descriptors for them that no process shares.
 final class FrozenVolume {
   private let volume: SharedVolume
   private let folder: FrozenFolder
@@ -20,12 +20,12 @@ final class FrozenVolume {
     descriptors.add(own: own)
   }
 
-  /// Call before the processes are frozen.
+  /// Lets the volume's disk drop the deleted files that nobody holds; call it before the processes are frozen.
   func releaseOrphans() { volume.disk.releaseOrphans() }
 
   func freeze() throws(SnapshotObstacle) { try descriptors.freeze() }
 
-  /// Call before the processes open their files again.
+  /// Restores the volume's files and the supervisor's descriptors; call it before the processes open their files again.
   func restore() throws(SnapshotObstacle) {
     try folder.restore()
     volume.disk.follow(Dictionary(try descriptors.restore() + folder.moves) { $1 })

@@ -2,17 +2,19 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Makes a stopped thread, all of whose signals are blocked, execute system calls of ours.
+/// Makes a stopped thread, all of whose signals are blocked, execute system calls for the supervisor.
 struct Injector {
   static let scratchSize: Int = 256 << 10
 
   let thread: TracedThread
-  /// Those of any thread of the process that has stopped at a call; they lead to a `syscall` instruction.
+  /// The registers of any thread of the process that has stopped at a call, from which a `syscall` instruction is
+  /// found.
   let base: Registers
-  /// Memory of ours in the process, for arguments and results.
+  /// The address of memory that the supervisor has mapped in the process, for the arguments and results of injected
+  /// calls.
   var scratch: Int = 0
 
-  /// The same for another thread of the process, or of a fork of it.
+  /// Returns an injector for another thread of the process, or for a fork of it.
   func moved(to identifier: pid_t) -> Injector {
     Injector(thread: TracedThread(identifier, of: thread.process), base: base, scratch: scratch)
   }
@@ -26,7 +28,7 @@ struct Injector {
     return result
   }
 
-  /// The result, or a negated errno.
+  /// Makes the thread execute a system call, and returns the result or a negated errno.
   func attempt(_ call: RealCall, with arguments: [Int]) throws(SnapshotObstacle) -> Int {
     prepare(call, with: arguments)
     var hasEntered: Bool = false
@@ -44,7 +46,7 @@ struct Injector {
     return thread.registers.result
   }
 
-  /// Sets the thread before a call; the one at which it may have stopped is skipped.
+  /// Sets the thread's registers so that it makes a call when it is resumed; a call at which it has stopped is skipped.
   func prepare(_ call: RealCall, with arguments: [Int]) {
     assert(arguments.count <= 6, "a system call has at most six arguments")
     thread.registers = base
@@ -63,7 +65,7 @@ struct Injector {
     return report
   }
 
-  /// Makes a thread or a process, which is then stopped.
+  /// Makes the thread call `clone`, and returns an injector for the new thread or process, which is stopped.
   func clone(flags: Int, clearing word: Int = 0) throws(SnapshotObstacle) -> Injector {
     // Architectures disagree on the place of that argument, and the other is ignored.
     let child: Injector = moved(to: pid_t(try self(.clone, flags, 0, 0, word, word)))
@@ -78,12 +80,12 @@ struct Injector {
     return scratch + offset
   }
 
-  /// What a call has written to the scratch memory.
+  /// Reads values that an injected call has written to the start of the scratch memory.
   func results<Value: BitwiseCopyable>(_ count: Int) throws(SnapshotObstacle) -> [Value] {
     try SnapshotObstacle.need(thread.read(count, at: Pointer(scratch)), "reading memory")
   }
 
-  /// Moves a descriptor from the process to us.
+  /// Moves a descriptor from the process to the supervisor.
   func take(_ number: Int) throws(SnapshotObstacle) -> Descriptor {
     let copy: Descriptor = try SnapshotObstacle.need(
       try? thread.process.copy(of: Int32(number)), "pidfd_getfd")
@@ -91,7 +93,9 @@ struct Injector {
     return copy
   }
 
-  /// The numbers of two connected Unix sockets; ours would belong to the machine's network namespace.
+  /// Creates two connected Unix sockets in the process, and returns their descriptors there.
+  ///
+  /// Sockets made by the supervisor would belong to the machine's network namespace.
   func makeSocketPair(type: Int32) throws(SnapshotObstacle) -> [Int] {
     try self(.socketPair, Int(AF_UNIX), Int(type), 0, scratch)
     return (try results(2) as [Int32]).map { Int($0) }

@@ -5,14 +5,15 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// The calls on files that come by NFS, after nfs(5): each is answered from the cache, or waits for the server.
+/// Handles the calls on files of an NFS mount as nfs(5) describes: each is answered from the cache, or waits for the
+/// server.
 struct NFSCalls: ServerCallHandler {
   typealias Target = VolumeCalls.Target
 
   private static let lookups: [String] = [
     "stat", "lstat", "newfstatat", "access", "faccessat", "faccessat2",
   ]
-  /// The calls on an open file that leave it as it is, and those that need not ask the server at all.
+  /// The calls that only read an open file, and so can be answered from the client's cache.
   private static let readers: [String] = [
     "read", "readv", "pread64", "preadv", "preadv2", "fstat", "newfstatat",
   ]
@@ -43,7 +44,7 @@ struct NFSCalls: ServerCallHandler {
     return handler()
   }
 
-  /// Holds the call until the server has answered; like a hard mount, it ignores signals.
+  /// Holds the call until the NFS server has answered, ignoring signals as a hard mount does; nil once it has.
   func awaitServer(of client: NFSClient) -> Treatment? {
     guard client.server.node != host.nodeIndex else {
       client.server.locks.renew(ofNode: host.nodeIndex, at: clock.now.raw)
@@ -59,7 +60,8 @@ struct NFSCalls: ServerCallHandler {
       file, on: host.nodeIndex, until: client.expiry(after: clock.now.raw))
   }
 
-  /// Makes the node the one that changes some files, after which its cache has their newest contents.
+  /// Makes this node the writer of some files that it is about to change, after which its cache has their newest
+  /// contents.
   private func take(_ targets: [Target], withFolders: Bool) {
     for target in targets {
       guard let client = target.mount.client else { continue }
@@ -112,7 +114,7 @@ struct NFSCalls: ServerCallHandler {
     thread.call?.row.arguments.firstIndex(of: format)
   }
 
-  /// Every close flushes, and reports what the server says to the writes.
+  /// Handles `close` on NFS, which flushes the file's writes to the server and reports their error.
   private func close(_ open: DiskFile, on mount: VolumeMount, by handler: () -> Treatment)
     -> Treatment
   {

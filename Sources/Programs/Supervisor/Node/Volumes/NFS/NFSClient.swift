@@ -20,7 +20,7 @@ final class NFSRequest {
 
 /// One node's side of an NFS mount: its requests, the renewal of its lease, and its cache of names.
 final class NFSClient {
-  /// What a look-up has found; nil for a missing name.
+  /// A cached look-up of a name, with its `stat`, which is nil for a missing name, and when the entry expires.
   typealias Lookup = (name: String, status: stat?, expiry: RawInstant)
 
   private struct Pending { weak var request: NFSRequest? }
@@ -53,12 +53,13 @@ final class NFSClient {
     return randomness.draw(.nodeChoice, UInt64(NFSServer.port), count)
   }
 
-  /// Until when something that is cached now is trusted; Linux doubles that time while a file stays the same.
+  /// Draws until when something that is cached now is trusted; the time varies, as Linux doubles it while a file stays
+  /// the same.
   func expiry(after now: RawInstant) -> RawInstant {
     now + server.export.attributeTimeout >> Int64(draw().below(Self.timeoutSizes))
   }
 
-  /// The request first leaves at a time.
+  /// Creates a request to the NFS server, which is first sent at a given time.
   func ask(_ operation: String, at time: RawInstant) -> NFSRequest {
     let request: NFSRequest = NFSRequest(
       number: Int(draw().bits >> 1), operation: operation, due: time)
@@ -81,7 +82,7 @@ final class NFSClient {
     }
   }
 
-  /// So often that a few lost messages cost no lock.
+  /// When the node next has to renew its lease; `max` if it holds no locks.
   private func renewal(ofNode node: Int) -> RawInstant {
     server.locks.hasAny(ofNode: node)
       ? lastSent + server.export.lease / Self.renewalsPerLease : .max
@@ -93,7 +94,7 @@ final class NFSClient {
     }
   }
 
-  /// False if no call waits for it.
+  /// Marks the request that a segment answers as answered; returns false if no call waits for it.
   func take(answer: Segment) -> Bool {
     let request: NFSRequest? = pending.compactMap(\.request).first { $0.number == answer.sequence }
     request?.isAnswered = true
@@ -109,7 +110,7 @@ final class NFSClient {
     lookups = lookups.suffix(Self.mostLookups) + [(name, status, expiry(after: now))]
   }
 
-  /// Forgets a name and all below it, and with its folder what lies beside it too.
+  /// Drops the cached look-ups of a name and all below it, and with `withFolder` those of its whole folder.
   func forget(_ name: String, withFolder: Bool) {
     let top: String = withFolder ? FileTree.folder(of: name) : name
     lookups.removeAll { $0.name.isPath(within: top) }

@@ -4,9 +4,10 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// The older versions of files that the server and the clients of NFS have; the real file is the newest.
+/// The older versions of files that an NFS server and its clients' caches still have; the real file is the newest
+/// version.
 final class NFSCopies {
-  /// A file as it was: the real one, with the pages that have changed since.
+  /// An older version of a file: the real file, overlaid with saved copies of the pages that have changed since.
   struct Version {
     let size: Int
     let modified: RawInstant
@@ -32,7 +33,7 @@ final class NFSCopies {
     }
   }
 
-  /// What a client has cached of a file; without a version, that is still the newest.
+  /// What one client has cached of a file, and until when; a nil version means that the cache is up to date.
   private struct View {
     let node: Int
     let expiry: RawInstant
@@ -41,15 +42,15 @@ final class NFSCopies {
 
   private struct Copies {
     weak var file: DataFile?
-    /// What the server has, which counts only while the file is dirty.
+    /// The version that the server has, which counts only while the writer has unflushed changes.
     var flushed: Version?
     var views: [View] = []
   }
 
   var now: RawInstant = 0
-  /// By the numbers of their files.
+  /// The older versions of each file, by the file's number.
   private var all: [Int: Copies] = [:]
-  /// How many were left when those were last dropped that nobody can see any more.
+  /// How many files were left after the last sweep for versions that nobody can see; the next comes at twice as many.
   private var keptCount: Int = 64
 
   private static func pages(in range: Range<Int>) -> StrideTo<Int> {
@@ -58,7 +59,8 @@ final class NFSCopies {
     return stride(from: first, to: range.upperBound, by: FileBlocks.size)
   }
 
-  /// Call before the file's user changes it; a new size goes to the server at once.
+  /// Saves a range of a file for the older versions, before its writer changes it; a new size reaches the server at
+  /// once.
   func save(_ file: DataFile, _ range: Range<Int>, through copy: Descriptor, isResize: Bool) {
     var copies: Copies = all.removeValue(forKey: file.number) ?? Copies(file: file)
     let present: Version = Version(size: file.size, modified: file.modified)
@@ -77,7 +79,7 @@ final class NFSCopies {
     all[file.number] = copies
   }
 
-  /// The server gets all that has been written to a file.
+  /// Notes that all writes to a file have reached the NFS server.
   func publish(_ file: DataFile) { all[file.number]?.flushed = nil }
 
   func publish(_ scope: NodeDisk.SyncScope) {
@@ -87,7 +89,7 @@ final class NFSCopies {
 
   func isCached(_ file: DataFile, on node: Int) -> Bool { view(of: file, on: node) != nil }
 
-  /// A client asks the server, and trusts the answer until a time.
+  /// Refreshes a client's cache of a file with the server's version, which it then trusts until `expiry`.
   func revalidate(_ file: DataFile, on node: Int, until expiry: RawInstant) {
     if all.count > 2 * keptCount {
       all = all.filter {
@@ -100,14 +102,15 @@ final class NFSCopies {
     all[file.number]?.views.append(view)
   }
 
-  /// What a node sees of a file; nil for the real one.
+  /// The older version of a file that a node sees; nil if it sees the real file.
   func version(of file: DataFile, on node: Int) -> Version? {
     guard file.mappers.isEmpty else { return nil }
     guard let view = view(of: file, on: node) else { return serverVersion(of: file, for: node) }
     return view.version
   }
 
-  /// Nil if the server has all of a file, or the node itself has the rest.
+  /// The older version of a file that the server would give a node; nil if it has all writes, or the node is their
+  /// writer.
   func serverVersion(of file: DataFile, for node: Int) -> Version? {
     file.isDirty && file.user != node ? all[file.number]?.flushed : nil
   }

@@ -15,12 +15,12 @@ struct NFSLockCalls: ServerCallHandler {
     case unlock
   }
 
-  /// A client asks again for a lock that was denied; Linux begins with this interval.
+  /// How long a client waits before it asks again for a lock that was denied; Linux begins with this interval.
   private static let retryInterval: RawDuration = 100_000_000
 
   let call: CallContext
 
-  /// Nil for any other call.
+  /// Decides a call that tests, takes or releases a lock on an NFS file; nil for any other call.
   func decide(_ open: DiskFile, on mount: VolumeMount) -> Treatment? {
     guard let client = mount.client, let (operation, lock) = request(for: open) else { return nil }
     // Unlike a local `flock`, this one needs the access that goes with it.
@@ -58,7 +58,7 @@ struct NFSLockCalls: ServerCallHandler {
     }
   }
 
-  /// The close of any descriptor ends the locks that its process has on the file.
+  /// Releases the calling process's record locks on a file, as closing any of its descriptors does.
   func releaseAll(of open: DiskFile, on server: NFSServer) {
     server.locks.release(lock(of: 0..<Int.max, in: open, isExclusive: false, isOfProcess: true))
   }
@@ -82,7 +82,8 @@ struct NFSLockCalls: ServerCallHandler {
       process: process, isOfProcess: isOfProcess)
   }
 
-  /// Nil also for wrong arguments, which the real call rejects.
+  /// Parses the current `flock` or `fcntl` into an operation and its lock; nil for other calls, and for wrong
+  /// arguments.
   private func request(for open: DiskFile) -> (Operation, NFSLocks.Lock)? {
     let command: Int32 = call[1]
     if call.name == "flock", [LOCK_SH, LOCK_EX, LOCK_UN].contains(command & ~LOCK_NB) {

@@ -10,11 +10,11 @@ final class NFSLocks {
     let node: Int
     var range: Range<Int>
     let isExclusive: Bool
-    /// The open file through which it was taken, which owns it unless `isOfProcess`.
+    /// The open file through which the lock was taken, which owns it unless `isOfProcess` is set.
     weak var open: DiskFile?
     weak var process: TracedProcess?
     let isOfProcess: Bool
-    /// Whether its node has lost power, and so could not release it.
+    /// Whether the lock's node has lost power, and so could not release it.
     fileprivate(set) var isAbandoned: Bool = false
 
     fileprivate var isHeld: Bool {
@@ -42,7 +42,7 @@ final class NFSLocks {
 
   func renew(ofNode node: Int, at now: RawInstant) { lastHeard[node] = now }
 
-  /// The grace period of a server that has been down.
+  /// Renews every client's lease, which gives them a grace period after the server has been down.
   func renewAll(at now: RawInstant) { lastHeard = lastHeard.mapValues { _ in now } }
 
   func hasAny(ofNode node: Int) -> Bool { locks.contains { $0.node == node && !$0.isAbandoned } }
@@ -64,7 +64,7 @@ final class NFSLocks {
     locks.append(lock)
   }
 
-  /// Takes a range out of the locks of its owner.
+  /// Releases the range of `part` from the locks that its owner holds on the file.
   func release(_ part: Lock) {
     locks = locks.flatMap { (lock: Lock) -> [Lock] in
       guard lock.hasOwner(of: part), lock.range.overlaps(part.range) else { return [lock] }
@@ -83,7 +83,7 @@ final class NFSLocks {
     for index in locks.indices where locks[index].node == node { locks[index].isAbandoned = true }
   }
 
-  /// A client that has rebooted tells the server so.
+  /// Drops the locks that a node held before it lost power, as its rebooted client asks the server to.
   func forget(node: Int) { locks.removeAll { $0.node == node && $0.isAbandoned } }
 }
 #endif
