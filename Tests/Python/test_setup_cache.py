@@ -110,7 +110,6 @@ def test_clients_share_it_and_a_variable_of_the_server_does_not(lab):
     assert entries(lab) == kept
     assert "another" in run(lab, 1, PLAIN="another")[1] and len(entries(lab)) == 2
     folder = lab.folder / "ca,che/orrery/results"
-    assert not any(secret.encode() in path.read_bytes() for path in folder.iterdir())
     assert not any(path.stat().st_mode & 0o077 for path in [folder, *folder.iterdir()])
 
 
@@ -128,7 +127,7 @@ def test_a_failure_is_not_kept_and_damage_is_a_miss(lab):
     first = run(lab)
     path, = (lab.folder / "ca,che/orrery/results").glob("*.setup")
     for damage in [lambda old: old[:-9], lambda old: old[:-9999] + bytes([old[-9999] ^ 1]) + old[-9998:],
-                   lambda old: b""]:
+                   lambda old: b"", lambda old: bytes(8) + old[8:], lambda old: old[:8] + bytes(len(old) - 8)]:
         path.write_bytes(damaged := damage(path.read_bytes()))
         assert run(lab) == first and path.read_bytes() != damaged
     lab.write("file", "")

@@ -3,49 +3,52 @@ import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
-/// The place of one result in the `ResultCache`: a file that appears whole or not at all.
+/// One result in the `ResultCache`: a file, named after the hash of its key, that appears whole or not at all.
 ///
-/// Half of the hash of its key is its name, and the other half encrypts it. A result may quote the environment, and so
-/// can be read only by one who knows that already.
+/// A result may quote the user's environment, so only the user can read the file.
 final class CacheEntry {
-  /// The process with the lock may have been suspended.
-  private static let patience: Duration = .seconds(600)
+  /// How long to wait for another process to make the result; that process may have been suspended for good.
+  private static let lockTimeout: Duration = .seconds(600)
+  /// The pause between two attempts to take the lock, which trades idle wake-ups for a late start.
+  private static let lockPollMicroseconds: UInt32 = 20_000
+  /// How many hexadecimal digits of the hash form the file's name; 128 bits rule out collisions.
+  private static let nameLength: Int = 32
 
   private let cache: ResultCache
   private let path: String
-  private let secret: [UInt8]
   private var lock: Descriptor?
 
-  /// Nil without a cache.
+  /// Finds the entry for a key; `kind` is its file extension. Fails if the cache is off.
   init?(_ kind: String, key: String) {
     guard let cache = ResultCache.shared else { return nil }
     let hash: String = SHA256(Array(key.utf8)).hex
-    (self.cache, path) = (cache, "\(cache.folder)/\(hash.prefix(32)).\(kind)")
-    secret = Array(hash.utf8.suffix(32))
+    self.cache = cache
+    path = "\(cache.folder)/\(hash.prefix(Self.nameLength)).\(kind)"
   }
 
-  /// It changes when another process writes the entry.
+  /// The identity of the entry's file, which changes whenever a process writes the entry.
   var version: FileIdentity? { FileTree.status(of: path).map(FileIdentity.init) }
 
-  func open() -> SealedFile? {
+  /// Opens the entry for reading and marks it as recently used; returns nil for a miss.
+  func open() -> RecordFile? {
     guard let file = Descriptor.open(path, flags: O_RDONLY | O_NONBLOCK) else { return nil }
     futimens(file.number, nil)
-    return SealedFile(reading: file, key: secret)
+    return RecordFile(reading: file)
   }
 
-  /// Replaces the entry, unless the work fails.
-  func write(by work: (SealedFile) -> Bool) {
-    let nonce: UInt64 = UInt64.random(in: 0...UInt64.max)
-    let scratch: String = "\(path).\(nonce)"
+  /// Replaces the entry with the records that `work` appends, unless `work` returns false.
+  func write(by work: (RecordFile) -> Bool) {
+    let scratch: String = "\(path).\(UInt64.random(in: 0...UInt64.max))"
     guard let file = Descriptor.open(scratch, flags: O_WRONLY | O_CREAT | O_EXCL, mode: 0o600)
     else { return }
-    let sealed: SealedFile = SealedFile(
-      writing: file, key: secret, nonce: nonce, atMost: cache.limit / 2)
-    if !work(sealed) || rename(scratch, path) != 0 { unlink(scratch) }
+    let records: RecordFile = RecordFile(writing: file, atMost: cache.limit / 2)
+    if !work(records) || rename(scratch, path) != 0 { unlink(scratch) }
     cache.noteWrite(of: file.status.st_size)
   }
 
-  /// Takes its lock; if another process has that, it only waits for it, so that all who have waited go on together.
+  /// Takes the entry's lock, which says that this process is making the result.
+  ///
+  /// If another process holds the lock, this only waits for its release, so that all waiting processes go on together.
   func claim(waiting: () -> Void) {
     guard let file = Descriptor.open(path + ".lock", flags: O_RDWR | O_CREAT, mode: 0o600) else {
       return
@@ -53,10 +56,10 @@ final class CacheEntry {
     let isTaken = { (mode: Int32) in flock(file.number, mode | LOCK_NB) != 0 && errno == EWOULDBLOCK
     }
     guard isTaken(LOCK_EX) else { return lock = file }
-    let deadline: ContinuousClock.Instant = .now + Self.patience
+    let deadline: ContinuousClock.Instant = .now + Self.lockTimeout
     while isTaken(LOCK_SH), .now < deadline {
       waiting()
-      usleep(20_000)
+      usleep(Self.lockPollMicroseconds)
     }
   }
 }

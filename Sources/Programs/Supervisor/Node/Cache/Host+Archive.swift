@@ -45,7 +45,7 @@ extension Host {
   }
 
   /// Each list ends with an empty record.
-  func archive(into archive: SealedFile) -> Bool {
+  func archive(into archive: RecordFile) -> Bool {
     for (head, real, status) in archivedEntries {
       guard archive.append(texts: head) else { return false }
       guard status.isRegular else { continue }
@@ -67,7 +67,7 @@ extension Host {
   }
 
   /// False if the archive is damaged.
-  func install(from archive: SealedFile) -> Bool {
+  func install(from archive: RecordFile) -> Bool {
     guard replaceFiles(by: { unpack(archive) }) else { return false }
     while let head = archive.nextTexts() {
       guard let path = head.first else { return true }
@@ -79,7 +79,7 @@ extension Host {
     return false
   }
 
-  private func unpack(_ archive: SealedFile) -> Bool {
+  private func unpack(_ archive: RecordFile) -> Bool {
     let trees: [String] = self.trees
     var marks: [(mark: OwnerMark, real: String)] = []
     defer { for (mark, real) in marks { mark.put(on: real) } }
@@ -99,7 +99,7 @@ extension Host {
   }
 
   private static func make(
-    _ real: String, as status: stat, linkingTo target: String, from archive: SealedFile
+    _ real: String, as status: stat, linkingTo target: String, from archive: RecordFile
   ) -> Bool {
     let path: [CChar] = FileName.bytes(of: real)
     guard !status.isDirectory else { return FileTree.makeFolder(real, like: status) }
