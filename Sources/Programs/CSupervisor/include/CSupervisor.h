@@ -41,10 +41,6 @@ uint64_t orrery_checksum(const char *_Nonnull path);
 /// The same for bytes in memory.
 uint64_t orrery_checksum_of(const uint8_t *_Nonnull bytes, unsigned long count);
 
-/// Encrypts or decrypts bytes with a key of 32 bytes; no two texts may share a key, a nonce and a part.
-void orrery_cipher(const uint8_t *_Nonnull key, uint64_t nonce, uint32_t part, uint8_t *_Nonnull bytes,
-                   unsigned long count);
-
 /// Adds blocks of 64 bytes to the eight words of a SHA-256 state.
 void orrery_sha256(uint32_t *_Nonnull state, const uint8_t *_Nonnull bytes, unsigned long blocks);
 
