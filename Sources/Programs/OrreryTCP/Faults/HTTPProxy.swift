@@ -79,7 +79,7 @@ final class HTTPProxy {
       let wasInHead: Bool = request.isInHead
       let piece: ArraySlice<UInt8> = request.take(from: &rest)
       if inbound == nil { connection.admit(piece) } else { inbound?.bytes += piece }
-      if request.part == .foreign { standAside() } else { follow(piece, isOfHead: wasInHead) }
+      if request.isForeign { standAside() } else { follow(piece, isOfHead: wasInHead) }
     }
     if !hasEnded { connection.admit(rest) }
     if connection.hasFin { decideRequest() }
@@ -135,18 +135,18 @@ final class HTTPProxy {
       var after: HTTPFramer = before
       let piece: ArraySlice<UInt8> = after.take(from: &rest)
       response = after.part == .end ? nil : after
-      if outbound != nil, after.part != .foreign, after.status >= 200, !after.isInHead {
+      if outbound != nil, !after.isForeign, after.status >= 200, !after.isInHead {
         if before.isInHead { decideResponse(to: first) }
         if before.isInContent { truncate(piece, of: before, answering: first) }
       }
       guard !hasEnded else { break }
-      if before.isInContent || after.part == .end || after.part == .foreign
+      if before.isInContent || after.part == .end || after.isForeign
         || !after.isInHead && !box.mayTruncate(self)
       {
         passing += outbound.take()?.bytes ?? []
       }
       if outbound == nil { passing += piece } else { outbound?.bytes += piece }
-      if after.part == .foreign { standAside() }
+      if after.isForeign { standAside() }
       if after.part == .end, after.status >= 200 { open.removeFirst() }
     }
     lastWrite = now

@@ -1,57 +1,49 @@
-/// Reads one request of HTTP/1.1 (RFC 9112) from bytes that arrive in any pieces.
+import OrreryCapture
+
+/// Collects one request to the control interface, and refuses one that is ambiguous or too large.
+///
+/// `HTTPFramer` finds the request's parts. This type adds the stricter checks that a server owes its clients.
 struct HTTPReader {
-  private enum Part: Equatable {
-    case requestLine, field
-    /// So many bytes of the body or of a chunk are missing.
-    case content(Int)
-    case chunkSize, chunkEnd, trailer, end
-  }
+  /// The most bytes of the head and the trailer together, which bounds the memory that a client can take.
+  private static let mostOfHead: Int = 64 << 10
+  /// The most bytes of a body, which is held in memory whole.
+  private static let mostOfBody: Int = 1 << 20
+  private static let space: UInt8 = UInt8(ascii: " ")
+  private static let tab: UInt8 = UInt8(ascii: "\t")
 
-  /// The most bytes of a head with its trailer or of one line, and those of a body.
-  private static let (mostOfHead, mostOfBody): (Int, Int) = (64 << 10, 1 << 20)
-
-  /// As far as it has been read.
+  /// The request, as far as it has been read.
   private(set) var request: HTTPRequest = HTTPRequest()
-  private var part: Part = .requestLine
-  private var line: [UInt8] = []
+  private var framer: HTTPFramer = HTTPFramer(isRequest: true)
   private var headSize: Int = 0
-  private var length: Int?
-  private var isChunked: Bool = false
   private var expectsGoAhead: Bool = false
 
-  var isComplete: Bool { part == .end }
-  var hasBegun: Bool { part != .requestLine || !line.isEmpty }
+  var isComplete: Bool { framer.part == .end }
+  var hasBegun: Bool { framer.hasBegun }
 
-  /// Whether the client waits for `100 Continue`; true only once.
+  /// Returns true, once, when the client has sent the head and waits for `100 Continue`.
   mutating func takeExpectation() -> Bool {
-    guard expectsGoAhead, part != .field else { return false }
+    guard expectsGoAhead, !framer.isInHead else { return false }
     expectsGoAhead = false
     return !isComplete
   }
 
-  /// Takes bytes up to the end of the request, and returns how many that were.
+  /// Consumes bytes up to the end of the request and returns their number; throws the response to a bad request.
   mutating func read(_ bytes: [UInt8]) throws(HTTPResponse) -> Int {
     var rest: ArraySlice<UInt8> = bytes[...]
     while !isComplete, !rest.isEmpty {
-      if case .content(let missing) = part {
-        let count: Int = min(missing, rest.count)
-        request.body += rest.prefix(count)
-        rest = rest.dropFirst(count)
-        part = count < missing ? .content(missing - count) : isChunked ? .chunkEnd : .end
+      let before: HTTPFramer = framer
+      let piece: ArraySlice<UInt8> = framer.take(from: &rest)
+      guard !before.isInContent else {
+        request.body += piece
         continue
       }
-      let piece: ArraySlice<UInt8> = rest.prefix { $0 != 10 }
-      let isEnded: Bool = piece.count < rest.count
-      line += piece
-      rest = rest.dropFirst(piece.count + 1)
-      if ![.chunkSize, .chunkEnd].contains(part) { headSize += piece.count + (isEnded ? 1 : 0) }
-      guard max(headSize, line.count) <= Self.mostOfHead else {
+      if ![.chunkSize, .chunkEnd].contains(before.part) { headSize += piece.count }
+      let isLineTooLong: Bool = framer.part == .malformed && framer.completedLine == nil
+      guard headSize <= Self.mostOfHead, !isLineTooLong else {
         throw HTTPResponse(.contentTooLarge, text: "the head of a request is limited to 64 KiB")
       }
-      guard isEnded else { continue }
-      let whole: [UInt8] = line.last == 13 ? line.dropLast() : line
-      line = []
-      try take(line: whole)
+      if let line = framer.completedLine { try take(line: line, after: before) }
+      assert(framer.part != .malformed, "every line that the framer rejects is refused")
     }
     return bytes.count - rest.count
   }
@@ -60,40 +52,40 @@ struct HTTPReader {
     HTTPResponse(.badRequest, text: text)
   }
 
-  private mutating func take(line: [UInt8]) throws(HTTPResponse) {
-    switch part {
-    case .requestLine: if !line.isEmpty { try take(requestLine: line) }
-    case .field: if line.isEmpty { try endHead() } else { try take(field: line) }
-    case .chunkSize:
-      let size: Int = try Self.size(line.prefix { $0 != UInt8(ascii: ";") }, radix: 16)
-      try admit(size)
-      part = size == 0 ? .trailer : .content(size)
+  /// Checks a line that the framer has just read; `before` is the framer's state before that line.
+  private mutating func take(line: ArraySlice<UInt8>, after before: HTTPFramer) throws(HTTPResponse)
+  {
+    switch before.part {
+    case .startLine: if !line.isEmpty { try take(requestLine: line) }
+    case .field: if line.isEmpty { try endHead() } else { try take(field: line, after: before) }
+    case .chunkSize: try admit(Self.size(line.prefix { $0 != UInt8(ascii: ";") }, radix: 16))
     case .chunkEnd:
       guard line.isEmpty else { throw Self.refusal("a chunk is longer than its size says") }
-      part = .chunkSize
-    case .trailer: if line.isEmpty { part = .end }
-    case .content, .end: preconditionFailure("these are no lines")
+    case .trailer: break
+    case .content, .contentUntilClose, .end, .malformed: preconditionFailure("these are no lines")
     }
   }
 
-  private mutating func take(requestLine: [UInt8]) throws(HTTPResponse) {
-    let words: [String] = requestLine.split(separator: 32).map { Self.text($0) }
-    guard words.count == 3, ["HTTP/1.1", "HTTP/1.0"].contains(words[2]) else {
+  private mutating func take(requestLine: ArraySlice<UInt8>) throws(HTTPResponse) {
+    let words: [String] = requestLine.split(separator: Self.space).map { Self.text($0) }
+    guard framer.part != .malformed, words.count == 3, ["HTTP/1.1", "HTTP/1.0"].contains(words[2])
+    else {
       throw Self.refusal("a request begins with a line such as GET /healed HTTP/1.1")
     }
     var target: Substring = words[1][...]
-    if target.hasPrefix("http://") { target = target.dropFirst(7).drop { $0 != "/" } }
+    if target.hasPrefix("http://") { target = target.trimmingPrefix("http://").drop { $0 != "/" } }
     let path: Substring = target.prefix { $0 != "?" }
     request.method = words[0]
     request.keepsAlive = words[2] == "HTTP/1.1"
     request.path = String(path)
     request.query = String(target.dropFirst(path.count + 1))
-    part = .field
   }
 
-  private mutating func take(field: [UInt8]) throws(HTTPResponse) {
+  private mutating func take(field: ArraySlice<UInt8>, after before: HTTPFramer)
+    throws(HTTPResponse)
+  {
     let name: ArraySlice<UInt8> = field.prefix { $0 != UInt8(ascii: ":") }
-    guard (1..<field.count).contains(name.count), name.allSatisfy({ $0 > 32 }) else {
+    guard (1..<field.count).contains(name.count), name.allSatisfy({ $0 > Self.space }) else {
       throw Self.refusal("a header must be a name, a colon and a value")
     }
     let value: ArraySlice<UInt8> = field.dropFirst(name.count + 1)
@@ -103,13 +95,13 @@ struct HTTPReader {
     switch Self.text(name).lowercased() {
     case "content-length":
       let size: Int = try Self.size(value, radix: 10)
-      guard length ?? size == size else { throw Self.refusal("the request has two lengths") }
-      length = size
+      guard before.length ?? size == size else { throw Self.refusal("the request has two lengths") }
+      // The framer rejects a length that overflows an integer.
+      if framer.part == .malformed { try admit(size) }
     case "transfer-encoding":
-      guard words == ["chunked"], !isChunked else {
+      guard words == ["chunked"], framer.isChunked, !before.isChunked else {
         throw Self.refusal("the only transfer encoding is chunked")
       }
-      isChunked = true
     case "connection":
       request.keepsAlive =
         !words.contains("close") && (request.keepsAlive || words.contains("keep-alive"))
@@ -118,21 +110,20 @@ struct HTTPReader {
     }
   }
 
-  private mutating func endHead() throws(HTTPResponse) {
-    guard !isChunked || length == nil else {
+  private func endHead() throws(HTTPResponse) {
+    guard !framer.isChunked || framer.length == nil else {
       throw Self.refusal("a request has either a length or chunks")
     }
-    let size: Int = length ?? 0
-    try admit(size)
-    part = isChunked ? .chunkSize : size > 0 ? .content(size) : .end
+    try admit(framer.length ?? 0)
   }
 
+  /// Refuses the request if `size` further bytes would make its body too large.
   private func admit(_ size: Int) throws(HTTPResponse) {
     guard size > Self.mostOfBody - request.body.count else { return }
     throw HTTPResponse(.contentTooLarge, text: "the body of a request is limited to 1 MiB")
   }
 
-  /// A number too large for an integer is beyond every limit.
+  /// Parses the length of a body or a chunk; one that overflows an integer becomes `Int.max`.
   private static func size(_ bytes: ArraySlice<UInt8>, radix: Int) throws(HTTPResponse) -> Int {
     let digits: String = text(bytes)
     guard !digits.isEmpty, digits.allSatisfy({ $0.isASCII && $0.hexDigitValue ?? radix < radix })
@@ -140,10 +131,10 @@ struct HTTPReader {
     return Int(digits, radix: radix) ?? .max
   }
 
-  /// Without the blanks and tabs around it.
+  /// Decodes bytes as text, without the spaces and tabs around them.
   private static func text(_ bytes: ArraySlice<UInt8>) -> String {
-    var inner: ArraySlice<UInt8> = bytes.drop { $0 == 32 || $0 == 9 }
-    while inner.last == 32 || inner.last == 9 { inner.removeLast() }
+    var inner: ArraySlice<UInt8> = bytes.drop { $0 == space || $0 == tab }
+    while inner.last == space || inner.last == tab { inner.removeLast() }
     return String(decoding: inner, as: UTF8.self)
   }
 }
