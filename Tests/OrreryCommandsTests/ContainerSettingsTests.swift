@@ -1,6 +1,6 @@
 import Testing
 
-@testable import OrreryCommands
+@testable import OrreryImport
 
 /// The variables and arguments of Compose files, Kubernetes manifests and `.env` files.
 @Suite struct ContainerSettingsTests {

@@ -1,7 +1,7 @@
 import Scenarios
 import Text
 
-@testable import OrreryCommands
+@testable import OrreryImport
 
 extension ProductScenario {
   /// Parses a file and translates it.

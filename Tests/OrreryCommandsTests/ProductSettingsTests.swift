@@ -4,6 +4,7 @@ import Testing
 import Text
 
 @testable import OrreryCommands
+@testable import OrreryImport
 
 /// Settings under a product's names: how its files are read, and what they come to.
 @Suite struct ProductSettingsTests {

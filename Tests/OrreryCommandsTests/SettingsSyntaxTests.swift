@@ -1,7 +1,7 @@
 import Testing
 import Text
 
-@testable import OrreryCommands
+@testable import OrreryImport
 
 /// Each file is read by its own syntax.
 @Suite struct SettingsSyntaxTests {
@@ -81,7 +81,7 @@ import Text
       for damaged in [head, head + tail]
         + ["\n", ":", "{{", "- ", "&", "]"].map({ head + $0 + tail })
       {
-        if (try? Deployment([SourceText(damaged, file: "f.yml")])) == nil { refused += 1 }
+        if (try? DeploymentFiles([SourceText(damaged, file: "f.yml")])) == nil { refused += 1 }
       }
     }
     #expect(refused > 0 && refused < text.count * 4)

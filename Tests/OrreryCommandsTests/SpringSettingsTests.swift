@@ -1,6 +1,6 @@
 import Testing
 
-@testable import OrreryCommands
+@testable import OrreryImport
 
 /// Spring Boot's properties and profiles.
 @Suite struct SpringSettingsTests {

@@ -251,3 +251,38 @@ services:
     assert "[3]" in output and "may need it" not in output
     (project.folder / "compose.json5").unlink()
     assert "db: the splitting of command" in project.orrery("new cluster compose.yaml --profile db", TIMES="1 2")
+
+
+def test_without_compose_the_scenario_is_the_same(project):
+    arguments = "new cluster compose.yaml images --exit-code-from check"
+    scenarios = []
+    for has_compose in True, False:
+        assert ("Compose file itself" in project.orrery(arguments)) != has_compose
+        text = (project.folder / "compose.json5").read_text()
+        # Compose sorts services and keys, and Orrery keeps the order of the file.
+        scenarios.append(sorted(text.replace(",", " ").split()))
+        (project.folder / "compose.json5").unlink()
+        (project.folder / "tools/docker-compose").unlink(missing_ok=True)
+    assert scenarios[0] == scenarios[1]
+
+
+@pytest.mark.parametrize("text, words", [
+    ("include: [other.yaml]", "only docker compose reads"),
+    ("services: {a: {image: app}, b: {extends: a}}", "only docker compose reads"),
+    ("services: {a: {image: app}}\n---\nservices: {b: {image: app}}", "several YAML documents"),
+    ("services: {a: {imag: app}}", "neither an image nor a build"),
+    ("services: {a: {image: 'app:${TAG:?}'}}", "requires the variable TAG"),
+    ("services: {a: {image: app, ports: ['9-1:80']}}", "is no port"),
+    ("services: {a: {image: app, privileged: True}}", "a: privileged"),
+])
+def test_without_compose_what_cannot_be_read_is_named(project, text, words):
+    (project.folder / "tools/docker-compose").unlink()
+    project.write("compose.yaml", text)
+    output = project.orrery("new cluster compose.yaml", 65)
+    assert "orrery new:" in output and words in output
+
+
+def test_an_error_names_the_verb(project):
+    (project.folder / "tools/docker-compose").unlink()
+    project.write("compose.yaml", "services: {a: {image: app, depends_on: [b]}, b: {image: app, depends_on: [a]}}")
+    assert "orrery test: these services depend" in project.orrery("test --with compose.yaml -- /bin/true", 65)

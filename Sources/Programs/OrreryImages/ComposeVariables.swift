@@ -5,7 +5,10 @@ import OrreryPlatform
 ///
 /// They are read for each command, so that no scenario and no capsule holds their values.
 package struct ComposeVariables: Hashable, Sendable {
+  /// The bytes after which expansion stops, since variables that refer to each other can grow exponentially.
   private static let longest: Int = 1 << 20
+  /// How deeply defaults may nest, as in `${A:-${B:-c}}`, which bounds the recursion.
+  private static let deepestNesting: Int = 16
 
   private var values: [String: String] = [:]
   /// The names whose values come from the user's shell, which no file overrides.
@@ -23,7 +26,7 @@ package struct ComposeVariables: Hashable, Sendable {
     values.flatMap { SecretValues.of($1, named: $0, includingLong: true) }.sorted()
   }
 
-  /// The same without those that are merely long, such as search paths.
+  /// The values whose names suggest a secret; unlike `secrets`, this omits merely long ones such as search paths.
   package var namedSecrets: [String] {
     values.flatMap { SecretValues.of($1, named: $0, includingLong: false) }.sorted()
   }
@@ -46,7 +49,7 @@ package struct ComposeVariables: Hashable, Sendable {
     name.hasSuffix(".env") || name.hasPrefix(".env.")
   }
 
-  /// Takes in a file, and returns what that sets; nil if it cannot be read.
+  /// Adds the variables of a `.env` file and returns them; returns nil if the file cannot be read.
   package mutating func read(_ path: String) -> [(name: String, text: String)]? {
     guard MachinePath.isFile(path), let data = FileManager.default.contents(atPath: path) else {
       return nil
@@ -87,38 +90,18 @@ package struct ComposeVariables: Hashable, Sendable {
     return quote == "'" ? text : expanding(text[...])
   }
 
-  /// Replaces `$NAME`, `${NAME}`, `${NAME:-default}` and their kin; `$$` is a dollar, and Orrery's own stay.
+  /// Replaces the references in a text by their values; an unset variable is empty.
+  ///
+  /// References to `ORRERY_` variables stay, since each node gives them its own values.
   package func expanding(_ text: Substring, depth: Int = 0) -> String {
-    var (result, rest): (String, Substring) = ("", text)
-    while depth < 16, result.utf8.count < Self.longest, let dollar = rest.firstIndex(of: "$") {
-      result += rest[..<dollar]
-      rest = rest[dollar...].dropFirst()
-      var (body, open): (Substring, Int) = (Self.name(beginning: rest), 0)
-      if rest.first == "{" {
-        body = rest.prefix {
-          open += $0 == "{" ? 1 : $0 == "}" ? -1 : 0
-          return open > 0
-        }.dropFirst()
+    guard depth < Self.deepestNesting else { return String(text) }
+    return ComposeReference.replacingAll(in: text, upTo: Self.longest) { reference in
+      guard !reference.name.hasPrefix("ORRERY_") else { return "${\(reference.name)}" }
+      switch reference.meaning(given: values[String(reference.name)]) {
+      case .value(let value): return value
+      case .alternative(let other): return expanding(other, depth: depth + 1)
+      case .unset: return ""
       }
-      rest = rest[body.endIndex...].dropFirst(rest.first == "{" || rest.first == "$" ? 1 : 0)
-      result += body.isEmpty ? "$" : meaning(of: body, depth: depth + 1)
-    }
-    return result + rest
-  }
-
-  private func meaning(of body: Substring, depth: Int) -> String {
-    let name: Substring = Self.name(beginning: body)
-    guard !name.hasPrefix("ORRERY_") else { return "${\(name)}" }
-    let form: Substring = body[name.endIndex...]
-    let found: String? = values[String(name)].flatMap { form.first == ":" && $0.isEmpty ? nil : $0 }
-    let other: Substring = form.trimmingPrefix(":")
-    let takesOther: Bool = other.first == (found == nil ? "-" : "+")
-    return takesOther ? expanding(other.dropFirst(), depth: depth) : found ?? ""
-  }
-
-  private static func name(beginning text: Substring) -> Substring {
-    text.prefix {
-      text.first?.isNumber == false && $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_")
     }
   }
 
@@ -126,7 +109,7 @@ package struct ComposeVariables: Hashable, Sendable {
   package static func names(in text: String) -> [String] {
     text.replacing("$$", with: " ").split(separator: "$", omittingEmptySubsequences: false)
       .dropFirst()
-      .map { String(name(beginning: $0.trimmingPrefix("{"))) }
+      .map { String(ComposeReference.name(beginning: $0.trimmingPrefix("{"))) }
       .filter { !$0.isEmpty && !$0.hasPrefix("ORRERY_") }
   }
 }

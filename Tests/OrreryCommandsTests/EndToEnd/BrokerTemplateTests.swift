@@ -4,6 +4,7 @@ import Testing
 import Text
 
 @testable import OrreryCommands
+@testable import OrreryImport
 
 /// The templates `rabbitmq` and `cassandra`: what their settings come to, and what their runs answer.
 @Suite(.needsAllFamilies) struct BrokerTemplateTests {

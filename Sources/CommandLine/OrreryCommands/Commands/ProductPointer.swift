@@ -126,8 +126,3 @@ extension Product {
     ]
   }
 }
-
-extension [String] {
-  /// The lines as advice below an error, each ending in a line break.
-  var indentedLines: String { map { "  \($0)\n" }.joined() }
-}

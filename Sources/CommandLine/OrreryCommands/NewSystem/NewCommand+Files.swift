@@ -1,3 +1,4 @@
+import OrreryImport
 import Terminal
 import Text
 
@@ -32,12 +33,12 @@ extension NewCommand {
     let (product, protocolName): (RealProduct, String) = (
       section.product, section.translation.protocolName
     )
-    let whole: Deployment.Reading = try deployment(of: files).reading(
+    let whole: DeploymentFiles.Reading = try deployment(of: files).reading(
       for: product, in: protocolName)
     var needed: [SourceText] = files
     for file in files.reversed() {
       let rest: [SourceText] = needed.filter { $0 != file }
-      let reading: Deployment.Reading = try deployment(of: rest).reading(
+      let reading: DeploymentFiles.Reading = try deployment(of: rest).reading(
         for: product, in: protocolName)
       if reading.summary == whole.summary { needed = rest }
     }
@@ -78,13 +79,13 @@ extension NewCommand {
     ScenarioFile.settingsFile(at: path).map { SourceText(settings: $0, file: path) }
   }
 
-  private func deployment(of files: [SourceText]) throws(CommandFailure) -> Deployment {
-    try ScenarioFile.translating { () throws(ScenarioError) in try Deployment(files) }
+  private func deployment(of files: [SourceText]) throws(CommandFailure) -> DeploymentFiles {
+    try ScenarioFile.translating { () throws(ScenarioError) in try DeploymentFiles(files) }
   }
 }
 
-extension Deployment.Reading {
+extension DeploymentFiles.Reading {
   fileprivate var summary: [String] {
-    (implied + values).map { "\($0.place) \($0.name)=\($0.text)" } + warnings
+    (implied + values).map { "\($0.location) \($0.name)=\($0.text)" } + warnings
   }
 }

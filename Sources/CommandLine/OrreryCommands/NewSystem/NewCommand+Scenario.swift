@@ -1,5 +1,6 @@
-import Terminal
+import OrreryImport
 import OrreryPlatform
+import Terminal
 import Text
 
 extension NewCommand {

@@ -1,3 +1,4 @@
+import OrreryImport
 import OrreryPlatform
 import Terminal
 
@@ -7,8 +8,8 @@ struct NewCommand {
 
   func run() throws(CommandFailure) -> ExitCode {
     let name = context.arguments.words[1]
-    if context.arguments.words[0] == "cluster", ComposeProject.isFile(name) {
-      return try ComposeImport(context: context).run(Array(context.arguments.words.dropFirst()))
+    if context.arguments.words[0] == "cluster", ComposeImport.isComposeFile(name) {
+      return try writeScenario(ofCompose: Array(context.arguments.words.dropFirst()))
     }
     let stray: OptionName<String>? = [.profile, .envFile].first { context.arguments[$0] != nil }
     if let stray {

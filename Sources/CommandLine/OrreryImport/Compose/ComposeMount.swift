@@ -1,0 +1,141 @@
+import OrreryLinux
+import Supervisor
+import Text
+
+/// A volume, a bind mount or a tmpfs of one service.
+struct ComposeMount {
+  /// The mount's `type` in Compose, such as `bind`, `volume` or `tmpfs`.
+  private(set) var kind: String
+  /// The host's path for a bind mount, or the name of a volume; empty for an anonymous volume.
+  private(set) var source: String
+  /// The absolute path of the mount within the container.
+  var target: String
+  var isReadOnly: Bool
+  /// Identifies the mounted storage, so it is equal for all mounts of one volume or host path.
+  ///
+  /// For a subfolder of that storage, it continues with a slash and the subfolder's path.
+  var store: String
+  /// Whether the volume starts empty, without the image's files at the target.
+  let isNoCopy: Bool
+
+  init(_ entry: JSON5Value, of service: String, in project: ComposeProject) {
+    (source, kind) = (entry[["source"]]?.scalar ?? "", entry[["type"]]?.scalar ?? "mount")
+    target = UserPath.normalized((entry[["target"]] ?? entry).scalar ?? "")
+    isReadOnly = entry[["read_only"]]?.scalar == "true"
+    isNoCopy = entry[["volume", "nocopy"]]?.scalar == "true"
+    let volume: JSON5Value? = kind == "volume" ? project.resolved[["volumes", source]] : nil
+    let options: [Substring] = volume?[["driver_opts", "o"]]?.scalar?.split(separator: ",") ?? []
+    let subpath: String = entry[["volume", "subpath"]]?.scalar.map(UserPath.normalized) ?? "/"
+    let rest: String = subpath == "/" ? "" : subpath
+    if options.contains("bind"), let device = volume?[["driver_opts", "device"]]?.scalar {
+      (kind, source) = ("bind", device + rest)
+    }
+    let name: String =
+      source.isEmpty
+      ? service + target.replacing("/", with: "-") : volume?[["name"]]?.scalar ?? source
+    store = kind == "bind" ? UserPath.normalized(project.absolute(source)) : name + rest
+  }
+
+  var isFile: Bool { kind == "bind" && UserPath.isFile(store) }
+  /// Whether this is a bind mount of an existing file or folder, of which a node gets a copy.
+  var isCopied: Bool { isFile || kind == "bind" && UserPath.isFolder(store) }
+
+  /// Names the resource of the host, such as the Docker socket, for which this mount must be refused; nil if there is
+  /// none.
+  var refusal: String? {
+    if (source + target).contains(/(docker|podman|containerd)\.sock/)
+      || ["/run", "/var/run"].contains(source)
+    {
+      return "the Docker socket"
+    }
+    let isDevice: Bool =
+      source.hasPrefix("/dev/") && !["/dev/shm", "/dev/null", "/dev/urandom"].contains(source)
+    return isDevice ? "the device \(source)" : nil
+  }
+
+  /// Whether a simulated node can provide this mount.
+  var isPossible: Bool {
+    refusal == nil && ["bind", "volume", "tmpfs"].contains(kind) && source != "/"
+      && ![source, target].contains { ["/dev", "/proc", "/sys"].contains(where: $0.isPath) }
+  }
+
+  /// Whether this mount is a folder that can become a volume shared between nodes.
+  var isShareable: Bool { isPossible && kind != "tmpfs" && !isFile }
+}
+
+/// Decides which mounted folders of a project become volumes that several nodes share.
+struct ComposeSharing {
+  private var mounts: [(service: String, mount: ComposeMount)] = []
+  /// The storage that becomes shared volumes, each with the volume's name in the scenario.
+  private var volumes: [(store: String, name: String)] = []
+
+  init(among all: [ComposeService]) {
+    mounts = all.flatMap { service in service.mounts(among: all).map { (service.name, $0) } }
+    addInnerFolders()
+    for (_, mount) in mounts where mount.isShareable && volume(for: mount) == nil {
+      let users: [(service: String, mount: ComposeMount)] = self.users(of: mount)
+      // Each replica has an anonymous volume of its own.
+      let isReplicated: Bool =
+        !mount.source.isEmpty && all.contains { $0.name == users[0].service && $0.replicas > 1 }
+      guard users.count > 1 || isReplicated, mount.kind == "volume" || isWritten(mount) else {
+        continue
+      }
+      volumes.append((mount.store, freeName(for: mount, in: all[0].project)))
+    }
+  }
+
+  func mounts(of service: String) -> [ComposeMount] {
+    mounts.filter { $0.service == service }.map(\.mount)
+  }
+
+  /// Returns all mounts of the same storage as a given mount, with their services.
+  func users(of mount: ComposeMount) -> [(service: String, mount: ComposeMount)] {
+    mounts.filter { $0.mount.store == mount.store }
+  }
+
+  func isWritten(_ mount: ComposeMount) -> Bool {
+    users(of: mount).contains { !$0.mount.isReadOnly }
+  }
+
+  /// Returns the name of the shared volume that replaces a mount, or nil if the mount is not shared.
+  func volume(for mount: ComposeMount) -> String? {
+    mount.isShareable ? volumes.first { $0.store == mount.store }?.name : nil
+  }
+
+  /// Adds a nested mount wherever one service mounts a subfolder of another service's folder.
+  ///
+  /// A shared volume can only be mounted whole, so the subfolder becomes a volume that both services mount.
+  private mutating func addInnerFolders() {
+    let folders: [(service: String, mount: ComposeMount)] = mounts.filter(\.mount.isShareable)
+    for (service, outer) in folders {
+      for (_, inner) in folders where inner.store.hasPrefix(outer.store + "/") {
+        var added: ComposeMount = inner
+        added.target = outer.target + inner.store.dropFirst(outer.store.count)
+        added.isReadOnly = outer.isReadOnly
+        let isCovered: Bool = mounts.contains {
+          $0.service == service && added.target.isPath(within: $0.mount.target)
+            && $0.mount.target.hasPrefix(outer.target + "/")
+            && ($0.mount.target == added.target || !inner.store.isPath(within: $0.mount.store))
+        }
+        let changes: Bool = folders.contains {
+          !$0.mount.isReadOnly
+            && (inner.store.isPath(within: $0.mount.store) || $0.mount.store == outer.store)
+        }
+        if changes, !isCovered { mounts.append((service, added)) }
+      }
+    }
+  }
+
+  /// Derives a name for a new shared volume from the mount's source, different from all earlier names.
+  private func freeName(for mount: ComposeMount, in project: ComposeProject) -> String {
+    let text: String =
+      mount.kind == "bind"
+      ? project.relative(mount.store) : mount.source.isEmpty ? mount.store : mount.source
+    let words: [Substring] = text.split {
+      !$0.isASCII || !($0.isLetter || $0.isNumber || $0 == "_")
+    }
+    var name: String = words.isEmpty ? "project" : words.joined(separator: "-")
+    while volumes.contains(where: { $0.name == name }) { name += "-\(volumes.count + 1)" }
+    return name
+  }
+}

@@ -1,0 +1,47 @@
+import Terminal
+import Text
+
+/// How a project refers to its own services and to other projects.
+extension ComposeProject {
+  /// How deeply `include` is followed, which ends a cycle of files.
+  private static let deepestInclude: Int = 8
+
+  /// Returns the service that `NAME`, `service:NAME` or `container:NAME` refers to, or the text itself if no container
+  /// matches.
+  func service(in text: String) -> String {
+    guard text.hasPrefix("container:") else { return String(text.trimmingPrefix("service:")) }
+    let wanted: String = String(text.trimmingPrefix("container:"))
+    return resolved[["services"]]?.children.first {
+      $0.value[["container_name"]]?.scalar ?? "\(name)-\($0.step)-1" == wanted
+    }?.step ?? text
+  }
+
+  /// Returns the `.env` files of the projects that a Compose file includes, the innermost first.
+  ///
+  /// `docker compose config` does not list these files. If one is missed, the import reports its variables as
+  /// omissions.
+  static func includedVariableFiles(
+    of path: String, in folder: String, for caller: ImportCaller, depth: Int = 0
+  ) -> [String] {
+    guard depth < deepestInclude, let bytes = try? caller.read(path),
+      let source = try? SourceText(bytes: bytes, file: path),
+      let entries = (try? YAMLParser.documents(in: source))?.first?["include"]?.json({ $0 })
+    else { return [] }
+    return entries.children.flatMap { _, entry -> [String] in
+      let paths = { (value: JSON5Value?) -> [String] in
+        (value.map { $0.scalar.map { [$0] } ?? $0.scalars } ?? []).map {
+          UserPath.normalized($0.hasPrefix("/") ? $0 : "\(folder)/\($0)")
+        }
+      }
+      let files: [String] = paths(entry[["path"]] ?? entry)
+      guard let first = files.first else { return [] }
+      let home: String =
+        paths(entry[["project_directory"]]).first ?? UserPath.normalized(first + "/..")
+      let own: [String] = entry[["env_file"]] == nil ? [home + "/.env"] : paths(entry[["env_file"]])
+      return files.flatMap {
+        includedVariableFiles(of: $0, in: home, for: caller, depth: depth + 1)
+      }
+        + own.filter(UserPath.isFile)
+    }
+  }
+}

@@ -1,0 +1,199 @@
+import OrreryImages
+import OrreryLinux
+import Terminal
+import Text
+
+/// Reads a Compose file without `docker compose`, into the forms that `docker compose config` would print.
+///
+/// It replaces variables and writes out the short forms of ports and volumes. It refuses whatever merges several files.
+struct ComposeReader {
+  /// The keys of a service whose references stay, because each run replaces them anew.
+  private static let keysWithReferences: [String] = ["environment", "env_file"]
+  /// The keys whose values are booleans, which YAML can also spell `yes` or `True`.
+  private static let flags: Set<String> = [
+    "privileged", "use_api_socket", "init", "stdin_open", "tty", "read_only", "disable", "nocopy",
+    "external",
+  ]
+  /// The variable that replaces the project's name.
+  private static let nameVariable: String = "COMPOSE_PROJECT_NAME"
+
+  /// The absolute path of the project's folder.
+  let folder: String
+  /// The absolute paths of the files that give variables their values.
+  let variableFiles: [String]
+  let caller: ImportCaller
+
+  /// Reads the first of `files`, and refuses any further one.
+  ///
+  /// With a selection, the result is the whole project as Compose would start it: checked, named, and without the
+  /// services of inactive profiles. Without one, all services stay for the caller to pick from.
+  func documents(of files: [String], selecting selection: ComposeSelection?) throws(CommandFailure)
+    -> ComposeProject.Documents
+  {
+    let bytes: [UInt8] = try caller.read(files[0])
+    let roots: [YAMLNode] = try CommandFailure.rendering { () throws(ScenarioError) in
+      try YAMLParser.documents(in: SourceText(bytes: bytes, file: files[0]))
+    }
+    let document: JSON5Value = roots.first?.json { $0 } ?? .object(of: [])
+    let extends: Bool = (document[["services"]]?.children ?? []).contains {
+      $0.value[["extends"]] != nil
+    }
+    let advice: String =
+      selection == nil
+      ? "install that, or name the servers, as in --with postgres,redis"
+      : "install that, or name a file with the output of docker compose config --format json"
+    guard document[["include"]] == nil, !extends, files.count == 1 else {
+      throw caller.failure(
+        "\(files[0]) has include, extends or an override file, which only docker compose reads",
+        advice)
+    }
+    guard let selection else { return try documents(of: document) }
+    guard roots.count <= 1 else {
+      throw caller.failure(
+        "\(files[0]) has several YAML documents, which only docker compose merges", advice)
+    }
+    try check(document, at: files[0])
+    try selection.requireProfiles(in: document, for: caller)
+    let all: ComposeProject.Documents = try documents(of: document)
+    caller.hint("note: there is no docker compose, so Orrery has read the Compose file itself")
+    return (asStarted(selection.applied(to: all.resolved)), all.written)
+  }
+
+  /// Resolves a parsed project, all of whose scalars are strings.
+  func documents(of document: JSON5Value) throws(CommandFailure) -> ComposeProject.Documents {
+    let variables: ComposeVariables = variables(of: document)
+    var written: JSON5Value = .object(of: [])
+    var resolved: JSON5Value = .object(of: [])
+    for (name, keys) in document[["services"]]?.children ?? [] {
+      let own: JSON5Value =
+        keys.changing(["env_file"]) { $0.scalar == nil ? $0 : .list([$0]) } ?? keys
+      // `ComposeService` splits commands from their written form, with the references whole.
+      var service: JSON5Value = own.removing(["command", "entrypoint"])
+      for (key, value) in service.children where !Self.keysWithReferences.contains(key) {
+        service = service.setting(key, to: Self.resolving(value, under: key, with: variables))
+      }
+      var ports: [JSON5Value] = []
+      for (_, port) in service[["ports"]]?.children ?? [] {
+        ports += try self.ports(port, of: name)
+      }
+      let volumes: [JSON5Value] = (service[["volumes"]]?.children ?? []).map {
+        $0.value.scalar.map(Self.volume) ?? $0.value
+      }
+      service = service.setting("ports", to: .list(ports)).setting("volumes", to: .list(volumes))
+      written = written.setting(name, to: own)
+      resolved = resolved.setting(name, to: service)
+    }
+    let rest: JSON5Value = Self.resolving(
+      document.removing(["services"]), under: "", with: variables)
+    return (rest.setting("services", to: resolved), document.setting("services", to: written))
+  }
+
+  /// Returns the values of the variables that a project refers to; the user's shell overrides the files.
+  private func variables(of document: JSON5Value) -> ComposeVariables {
+    var variables: ComposeVariables = ComposeVariables(
+      inheriting: ComposeVariables.names(in: JSON5Writer.line(document)) + [Self.nameVariable])
+    for path in variableFiles { _ = variables.read(path) }
+    return variables
+  }
+
+  /// Refuses two mistakes that Compose refuses too; the lenient YAML parser turns many a typo into the first.
+  private func check(_ document: JSON5Value, at path: String) throws(CommandFailure) {
+    for (name, keys) in document[["services"]]?.children ?? []
+    where keys[["image"]]?.scalar == nil && keys[["build"]] == nil {
+      throw caller.failure("the service \(name) of \(path) has neither an image nor a build")
+    }
+    if let name = variables(of: document).missingName(in: JSON5Writer.line(document)) {
+      throw caller.failure(
+        "\(path) requires the variable \(name)", "set it in your shell or in .env")
+    }
+  }
+
+  /// Adds what Compose infers when it starts a project: its name, and the dependencies that `links` imply.
+  private func asStarted(_ project: JSON5Value) -> JSON5Value {
+    let given: String? = variables(of: project)[Self.nameVariable] ?? project[["name"]]?.scalar
+    let name: String = (given ?? folder.fileName).lowercased().filter {
+      $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0))
+    }
+    var services: JSON5Value = .object(of: [])
+    for (service, keys) in project[["services"]]?.children ?? [] {
+      var needs: JSON5Value = .object(of: [])
+      for link in keys[["links"]]?.scalars ?? [] {
+        needs = needs.setting(String(link.prefix { $0 != ":" }), to: .object(of: []))
+      }
+      for (step, value) in keys[["depends_on"]]?.children ?? [] {
+        needs = needs.setting(
+          value.scalar ?? step, to: value.scalar == nil ? value : .object(of: []))
+      }
+      // An empty list would count as a setting that the user wrote.
+      let empty: [String] = ["ports", "volumes"].filter { keys[[$0]]?.children.isEmpty == true }
+      services = services.setting(
+        service, to: keys.removing(empty).setting("depends_on", to: needs))
+    }
+    return project.setting("services", to: services)
+      .setting("name", to: .text(String(name.drop(while: "-_".contains))))
+  }
+
+  /// Replaces the variables in all strings of a value, and spells each boolean `true` or `false`.
+  private static func resolving(
+    _ value: JSON5Value, under key: String, with variables: ComposeVariables
+  ) -> JSON5Value {
+    guard case .string(let written) = value.kind else {
+      return value.children.reduce(value) { all, child in
+        all.changing([child.step]) { resolving($0, under: child.step, with: variables) } ?? all
+      }
+    }
+    let text: String = variables.expanding(written[...])
+    guard flags.contains(key) else { return .text(text) }
+    return .flag(["true", "yes", "y", "on"].contains(text.lowercased()))
+  }
+
+  /// Writes out one entry of `ports`, which may be a range; where Docker would pick a port, the server's own is used.
+  private func ports(_ entry: JSON5Value, of service: String) throws(CommandFailure) -> [JSON5Value]
+  {
+    let fields: [String?] = [
+      entry[["published"]]?.scalar, entry[["target"]]?.scalar ?? entry.scalar,
+    ]
+    let text: String = fields.compactMap(\.self).joined(separator: ":")
+    let parts: [Substring] = text.prefix { $0 != "/" }.split(
+      separator: ":", omittingEmptySubsequences: false
+    ).suffix(2).filter { !$0.isEmpty }
+    let ranges: [ClosedRange<UInt16>] = parts.compactMap(Self.portRange)
+    guard ranges.count == parts.count, let published = ranges.first, let targets = ranges.last
+    else {
+      throw caller.failure(
+        "\"\(text)\" in the ports of \(service) is no port", "write it as in 5432:5432")
+    }
+    let isUDP: Bool = text.hasSuffix("/udp") || entry[["protocol"]]?.scalar == "udp"
+    return zip(published, targets).map { local, target in
+      .object(of: [
+        ("published", .integer(local == 0 ? target : local)), ("target", .integer(target)),
+        ("protocol", .text(isUDP ? "udp" : "tcp")),
+      ])
+    }
+  }
+
+  /// Parses `80` or `8000-8002`.
+  private static func portRange(_ text: Substring) -> ClosedRange<UInt16>? {
+    let ends: [Substring] = text.split(
+      separator: "-", maxSplits: 1, omittingEmptySubsequences: false)
+    guard let first = UInt16(ends[0]), let last = UInt16(ends[ends.count - 1]), first <= last
+    else { return nil }
+    return first...last
+  }
+
+  /// Writes out a volume of the form `TARGET` or `SOURCE:TARGET[:OPTIONS]`.
+  private static func volume(_ text: String) -> JSON5Value {
+    let parts: [String] = text.split(separator: ":").map(String.init)
+    var source: String = parts.count > 1 ? parts[0] : ""
+    if source == "~" || source.hasPrefix("~/"), let home = UserEnvironment.value(of: "HOME") {
+      source = home + source.dropFirst()
+    }
+    let options: [Substring] = parts.count > 2 ? parts[2].split(separator: ",") : []
+    return .object(of: [
+      ("type", .text(source.first.map("./~".contains) == true ? "bind" : "volume")),
+      ("source", .text(source)), ("target", .text(parts.prefix(2).last ?? "")),
+      ("read_only", .flag(options.contains("ro"))),
+      ("volume", .object(of: [("nocopy", .flag(options.contains("nocopy")))])),
+    ])
+  }
+}

@@ -1,0 +1,55 @@
+package import Terminal
+import Text
+
+/// The command on whose behalf files are imported: its verb, and its ways to read files and give hints.
+package struct ImportCaller {
+  /// The column at which messages wrap, so that they fit 80 columns with their indentation.
+  static let lineWidth: Int = 78
+
+  /// The verb that the user typed, such as `new` or `test`, with which errors begin.
+  let verb: String
+  /// Reads an input file, and lets the command record it so that no output replaces it.
+  let read: (String) throws(CommandFailure) -> [UInt8]
+  /// Shows a line of advice, unless the user has asked for quiet or machine-readable output.
+  let hint: (String) -> Void
+
+  package init(
+    verb: String, read: @escaping (String) throws(CommandFailure) -> [UInt8],
+    hint: @escaping (String) -> Void
+  ) {
+    self.verb = verb
+    self.read = read
+    self.hint = hint
+  }
+
+  /// The words that name the command in an error, such as `orrery new`.
+  var name: String { "\(Program.name) \(verb)" }
+
+  /// Makes an error about an input, with each non-empty piece of advice on lines of its own.
+  package func failure(_ complaint: String, _ advice: String...) -> CommandFailure {
+    let paragraphs: [String] = ["\(name): \(complaint)"] + advice.filter { !$0.isEmpty }
+    let lines: [String] = paragraphs.flatMap {
+      TextLayout.wrap("\(PrintableText($0))", width: Self.lineWidth)
+    }
+    return CommandFailure(badInput: lines.joined(separator: "\n  ") + "\n")
+  }
+
+  /// Says on stderr how the import differs from what the user asked for; unlike a hint, a note is always shown.
+  func note(_ text: String) {
+    let lines: [String] = TextLayout.wrap("note: \(PrintableText(text))", width: Self.lineWidth)
+    StandardError.write(lines.joined(separator: "\n  ") + "\n")
+  }
+}
+
+extension CommandFailure {
+  /// Runs a parser, and turns its error into a failure that shows the offending line.
+  static func rendering<Result>(_ parse: () throws(ScenarioError) -> Result) throws(CommandFailure)
+    -> Result
+  {
+    do throws(ScenarioError) {
+      return try parse()
+    } catch {
+      throw CommandFailure(badInput: error.render())
+    }
+  }
+}

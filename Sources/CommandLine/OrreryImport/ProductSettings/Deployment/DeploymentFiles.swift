@@ -1,0 +1,193 @@
+package import Text
+
+/// The files that configure a product indirectly: Spring's files, Compose files, Kubernetes manifests and `.env` files.
+///
+/// They are read together, since one may activate a profile of another or give values to its placeholders.
+package struct DeploymentFiles {
+  /// The settings and warnings that the files yield for one product.
+  package struct Reading {
+    /// Spring's defaults, which the product's own files replace.
+    package var implied: [ProductValue] = []
+    /// The settings that the files give; later ones replace earlier ones.
+    package var values: [ProductValue] = []
+    package var warnings: [String] = []
+  }
+
+  /// The custom resources of Kubernetes operators, each with the path below which it keeps a product's settings.
+  private static let resources: [(kind: String, prefix: String, product: RealProduct)] = [
+    ("Kafka", "spec.kafka.config.", .kafka), ("KafkaTopic", "spec.config.", .kafka),
+    ("KafkaConnect", "spec.config.", .debezium), ("KafkaConnector", "spec.config.", .debezium),
+    ("Cluster", "spec.postgresql.parameters.", .postgresql),
+    ("FlinkDeployment", "spec.flinkConfiguration.", .flink),
+  ]
+
+  /// The files of none of these kinds, which are taken to be a product's own configuration files.
+  package private(set) var others: [SourceText] = []
+  /// The paths of the files that Compose or Spring would read beside the given ones, whether they exist or not.
+  package var companions: [String] = []
+  var assignments: [Assignment] = []
+  /// The files that a container or application refers to and the user has not listed, each with its product.
+  var unread: [(product: String, file: ProductValue)] = []
+  /// The normalized names of the variables and properties that Spring's placeholders refer to.
+  var used: Set<String> = []
+  /// The normalized names of the variables that Compose's placeholders refer to.
+  var interpolated: Set<String> = []
+  /// The variables and command words that have been read, as `identity(of:)` gives them.
+  var seen: Set<String> = []
+  let paths: [String]
+
+  var springDocuments: [SpringApplication.Document] = []
+  private var composeDocuments: [YAMLNode] = []
+  private var variableFiles: [(path: String, values: [ProductValue])] = []
+  var containers: [Container] = []
+
+  /// Reads the files together; `profiles` replaces what they say about Spring's active profiles.
+  package init(_ files: [SourceText], profiles: ProductValue? = nil) throws(ScenarioError) {
+    paths = files.map(\.file)
+    for file in files { try sort(file) }
+    // The file of a profile need not have any of Spring's own keys.
+    for file in others
+    where !springDocuments.isEmpty && SpringProfiles.profile(ofFile: file.file) != nil {
+      others.removeAll { $0.file == file.file }
+      springDocuments += try (FileSyntax(of: file) ?? .properties).documents(in: file)
+        .map { SpringApplication.Document(path: file.file, values: $0) }
+    }
+    let loose: [ProductValue] = variableFiles.flatMap(\.values)
+    readServices()
+    readServers()
+    let isLoose: Bool = composeDocuments.isEmpty && !loose.isEmpty
+    var placeholders: Placeholders = Placeholders(.compose, variables: loose)
+    let variables: Container = Container(
+      name: ".env", environment: isLoose ? loose.map { placeholders.resolved($0) } : [])
+    assignments += Container.servers.flatMap { variables.assignments(for: $0.product) }
+    readApplications(in: containers.filter { $0.product == nil } + [variables], profiles: profiles)
+    noteLeftovers(of: containers + [variables], loose: loose)
+  }
+
+  /// Returns the settings that apply to a product, and a warning for each name that resembles a modelled one but does
+  /// not apply.
+  package func reading(for product: RealProduct, in protocolName: String) -> Reading {
+    var reading: Reading = Reading()
+    guard others.count < paths.count else { return reading }
+    let names: [String] = product.names(for: protocolName)
+    let resemblance: Resemblance = Resemblance(among: names)
+    for assignment in assignments {
+      let (value, isModelled): (ProductValue, Bool) = (
+        assignment.value, names.contains(assignment.value.name)
+      )
+      let isOwn: Bool = assignment.product == product.name || assignment.isBare && isModelled
+      let isUsed: Bool = used.contains(value.nameAsWritten.normalizedName)
+      guard isOwn && isModelled || !isUsed && (isOwn || assignment.product == nil) else { continue }
+      var text: String?
+      if isOwn, assignment.obstacle == nil {
+        if assignment.isImplied {
+          reading.implied.append(value)
+        } else {
+          reading.values.append(value)
+        }
+        text = isModelled ? assignment.remark.map { "warning: \(value.nameAsWritten): \($0)" } : nil
+        if assignment.isImplied {
+          text = "note: \(value.name)=\(value.text) is the default of Spring's listeners"
+        }
+      } else if let like = resemblance.name(like: value.name) {
+        let reason: String =
+          assignment.obstacle ?? "it looks like \(like), but Orrery does not read this form"
+        text = "warning: \(value.nameAsWritten) is not applied: \(reason)"
+      }
+      if let text { reading.warnings.append("\(value.location): \(text)") }
+    }
+    for (owner, file) in unread where owner == product.name {
+      reading.warnings.append(
+        "\(file.location): warning: \(file.text) is not read: add it to the files of \(owner)")
+    }
+    return reading
+  }
+}
+
+/// Recognises the kind of each file, and reads its containers.
+extension DeploymentFiles {
+  /// Adds a file to the documents of its kind, or to `others`.
+  private mutating func sort(_ file: SourceText) throws(ScenarioError) {
+    guard !FileSyntax.isJSON(file), let syntax = FileSyntax(of: file), syntax != .ini else {
+      return others.append(file)
+    }
+    if syntax == .variables {
+      return variableFiles.append((file.file, try syntax.values(in: file)))
+    }
+    let nodes: [YAMLNode] = syntax == .yaml ? try YAMLParser.documents(in: file) : []
+    let documents: [[ProductValue]] =
+      syntax == .yaml ? nodes.map { $0.values() } : try syntax.documents(in: file)
+    if nodes.contains(where: { $0["apiVersion"] != nil && $0["kind"] != nil }) {
+      for node in nodes { read(manifest: node) }
+    } else if nodes.contains(where: { Self.isCompose($0, named: file.file.fileName) }) {
+      composeDocuments += nodes
+      companions.append(file.file.folderPrefix + ".env")
+    } else if documents.joined().contains(where: { SpringApplication.has($0.name) }) {
+      springDocuments += documents.map { SpringApplication.Document(path: file.file, values: $0) }
+    } else {
+      others.append(file)
+    }
+  }
+
+  /// Whether a YAML document is a Compose file.
+  ///
+  /// The key `services` alone does not tell: a Spring application may have it, and version 1 of Compose lacks it.
+  private static func isCompose(_ document: YAMLNode, named name: String) -> Bool {
+    Container.services(in: document) != nil
+      && (name.contains("compose") || document["services"] != nil && document["spring"] == nil)
+  }
+
+  private mutating func read(manifest: YAMLNode) {
+    containers += Container.containers(in: manifest)
+    let resource: (kind: String, prefix: String, product: RealProduct)? =
+      Self.resources.first { $0.kind == manifest["kind"]?.text }
+    for value in manifest.values() where !value.name.hasPrefix("metadata.") {
+      if let resource, value.name.hasPrefix(resource.prefix) {
+        let name: String = String(value.name.dropFirst(resource.prefix.count))
+        assignments.append(Assignment(value.renamed(name), for: resource.product))
+      } else {
+        assignments += ([value] + value.mentions).map { Assignment($0, for: nil) }
+      }
+    }
+  }
+
+  /// Makes a container of each Compose service; a later file changes the services of the earlier ones.
+  private mutating func readServices() {
+    let referred: [String] = composeDocuments.flatMap { Container.services(in: $0) ?? [] }
+      .flatMap { $0.value["env_file"]?.items ?? [] }.map { ($0["path"] ?? $0).value.text.fileName }
+    let shared: [ProductValue] =
+      variableFiles
+      .filter { $0.path.fileName == ".env" || !referred.contains($0.path.fileName) }.flatMap(
+        \.values)
+    var placeholders: Placeholders = Placeholders(.compose, variables: shared)
+    var services: [Container] = []
+    for document in composeDocuments {
+      let members: [(key: String, value: YAMLNode)] = Container.services(in: document) ?? []
+      for (name, node) in members {
+        if !services.contains(where: { $0.name == name }) { services.append(Container(name: name)) }
+        let index: Int = services.firstIndex { $0.name == name } ?? 0
+        services[index].read(service: node, among: members, with: &placeholders)
+      }
+      assignments += (document["configs"]?.values() ?? []).flatMap(\.mentions).map {
+        Assignment($0, for: nil)
+      }
+    }
+    for var service in services {
+      let wanted: [String] = service.variableFiles.map(Self.path(of:))
+      companions += wanted
+      let variables: [ProductValue] = wanted.flatMap { path in
+        (variableFiles.first { $0.path == path }
+          ?? variableFiles.first { $0.path.fileName == path.fileName })?.values ?? []
+      }
+      service.environment = variables.map { placeholders.resolved($0) } + service.environment
+      containers.append(service)
+    }
+    interpolated = placeholders.used
+  }
+
+  /// Resolves a path against the folder of the Compose file in which it stands.
+  private static func path(of file: ProductValue) -> String {
+    let name: String = String(file.text.trimmingPrefix("./"))
+    return name.hasPrefix("/") ? name : (file.span.origin?.file.folderPrefix ?? "") + name
+  }
+}

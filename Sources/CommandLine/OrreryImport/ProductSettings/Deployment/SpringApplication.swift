@@ -1,0 +1,95 @@
+import Text
+
+/// The properties of a Spring Boot application: its files, and the variables and arguments that it starts with.
+struct SpringApplication {
+  /// The settings of one document in a YAML or properties file of Spring.
+  struct Document {
+    let path: String
+    let values: [ProductValue]
+
+    var fileProfile: String? { SpringProfiles.profile(ofFile: path) }
+
+    /// Whether the file is an `application.yml` or one of its profiles, which Spring's properties files override.
+    var isYAMLOfSpring: Bool { path.fileName.hasPrefix("application") && path.hasSuffix("ml") }
+
+    /// The cloud platform to which the document is limited; Orrery cannot know the platform, so it ignores such a
+    /// document.
+    var platform: String? {
+      values.first { $0.name.normalizedName == "springconfigactivateoncloudplatform" }?.text
+    }
+  }
+
+  let profiles: SpringProfiles
+  private(set) var assignments: [Assignment] = []
+  /// The normalized names of the properties and variables that placeholders refer to.
+  private(set) var used: Set<String> = []
+
+  /// Whether a name is a Spring Boot property.
+  ///
+  /// `spring.json.*` and `spring.deserializer.*` are not, since serializers read those from Kafka's own configuration.
+  static func has(_ name: String) -> Bool {
+    let name: String = name.lowercased()
+    return (name.hasPrefix("spring.") || name.hasPrefix("spring_"))
+      && !name.hasPrefix("spring.json.") && !name.hasPrefix("spring.deserializer.")
+  }
+
+  /// Returns the variables, system properties and arguments that a container gives an application, lowest precedence
+  /// first.
+  static func environment(of container: Container) -> [ProductValue] {
+    let options: [ProductValue] = ["JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "JAVA_OPTS"]
+      .compactMap(container.variable).flatMap { $0.words() }
+    let words: [ProductValue] = Array(container.commands.joined())
+    let json: String = "SPRING_APPLICATION_JSON"
+    return container.environment.filter { $0.name != json }
+      + (options + words).compactMap { $0.assignment(after: "-D") }
+      + (container.variable(json)?.embeddedSettings ?? [])
+      + words.compactMap { $0.assignment(after: "--") }
+  }
+
+  init(_ given: [Document], environment: [ProductValue]) {
+    let documents: [Document] = given.filter(\.isYAMLOfSpring) + given.filter { !$0.isYAMLOfSpring }
+    let common: [ProductValue] =
+      documents.filter {
+        $0.fileProfile == nil && $0.platform == nil
+          && SpringProfiles.conditions(of: $0.values).isEmpty
+      }.flatMap(\.values) + environment
+    var placeholders: Placeholders = Placeholders(.spring, variables: common)
+    let profiles: SpringProfiles = SpringProfiles(
+      common.filter { $0.name.normalizedName.hasPrefix("springprofiles") }.map {
+        placeholders.resolved($0)
+      })
+    self.profiles = profiles
+    let active: [Document] = documents.filter { obstacle(to: $0) == nil }
+    // The file of a profile replaces the common ones, and those of the profiles before it.
+    let ordered: [Document] = ([nil] + profiles.active).flatMap { profile in
+      active.filter { $0.fileProfile == profile }
+    }
+    let written: [ProductValue] = ordered.flatMap(\.values)
+    used = placeholders.used
+    placeholders = Placeholders(.spring, variables: written + environment)
+    let properties: [ProductValue] = (written + environment.filter { Self.has($0.name) })
+      .map { placeholders.resolved($0) }
+    used.formUnion(placeholders.used)
+    let bound: [Assignment] = SpringBinding.assignments(of: properties)
+    assignments = bound + SpringBinding.defaults(besides: bound, of: properties)
+    for document in documents {
+      guard let obstacle = obstacle(to: document) else { continue }
+      assignments += SpringBinding.assignments(of: document.values).map { assignment in
+        var inactive: Assignment = assignment
+        inactive.obstacle = obstacle
+        return inactive
+      }
+    }
+  }
+
+  /// Returns why Spring would skip a document, or nil if it is active.
+  private func obstacle(to document: Document) -> String? {
+    if let platform = document.platform { return "it is only for the platform \(platform)" }
+    let conditions: [String] = SpringProfiles.conditions(of: document.values)
+    let lists: [[String]] = [[document.fileProfile].compactMap(\.self), conditions]
+    return lists.first { !$0.isEmpty && !$0.contains(where: profiles.satisfy) }.map {
+      "the profile \($0.joined(separator: ", ")) is not active; "
+        + "to change that, set \"\(SpringProfiles.key)\" in the section"
+    }
+  }
+}

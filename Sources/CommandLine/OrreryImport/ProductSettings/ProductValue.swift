@@ -1,0 +1,98 @@
+import Determinism
+package import Text
+
+/// One setting of a real product, as a name and a text, with the position in the user's file where it was given.
+package struct ProductValue: Sendable {
+  /// The setting's name in the product's own spelling.
+  package let name: String
+  /// The value without its quotes.
+  package let text: String
+  /// The value's position, which always includes its file; for a default, the position of the product's section.
+  package let span: SourceSpan
+  /// Whether the value is the product's default, because the user gave none.
+  package var isDefault: Bool = false
+  /// Whether the value comes from an override on the command line.
+  var isOverride: Bool = false
+  /// The name that the user wrote, if it differs from `name`, such as `KAFKA_NUM_PARTITIONS` or
+  /// `spring.kafka.producer.acks`.
+  var writtenName: String?
+  /// The source lines of the value, which locate the parts of a value that holds a command line or further settings.
+  var lines: [SettingsLine] = []
+
+  var nameAsWritten: String { writtenName ?? name }
+
+  /// The value's position as `file:line`.
+  package var location: String { "\(span.origin?.file ?? ""):\(span.start.line)" }
+
+  /// Makes an error that begins with the setting's name and underlines its value.
+  package func failure(_ complaint: String, hint: String? = nil) -> ScenarioError {
+    let hasComment: Bool = text.contains(" #") && span.origin?.file.hasSuffix(".properties") == true
+    return ScenarioError(
+      in: SourceText("", file: ""), at: span, "\(name) \(complaint)",
+      hint: hasComment ? "in a properties file, a comment needs a line of its own" : hint)
+  }
+
+  /// Returns a copy at the same position with another name, and with `meaning` as its text if that is given.
+  func renamed(_ name: String, meaning: String? = nil) -> ProductValue {
+    ProductValue(
+      name: name, text: meaning ?? text, span: span, writtenName: writtenName, lines: lines)
+  }
+
+  /// Returns a copy under the product's name for the setting, which remembers the name that the user wrote for
+  /// warnings.
+  func translated(_ name: String, meaning: String? = nil) -> ProductValue {
+    var value: ProductValue = renamed(name, meaning: meaning)
+    value.writtenName = nameAsWritten
+    return value
+  }
+
+  func integer() throws(ScenarioError) -> Int64 {
+    guard let number = Int64(text) else {
+      throw failure("must be a whole number").expecting(.value(.integer(0...1_000)))
+    }
+    return number
+  }
+
+  /// Parses the value as a boolean, in any spelling of Java, YAML or PostgreSQL.
+  func flag() throws(ScenarioError) -> Bool {
+    if ["true", "on", "yes", "1"].contains(text.lowercased()) { return true }
+    if ["false", "off", "no", "0"].contains(text.lowercased()) { return false }
+    throw failure("must be true or false").expecting(.value(.flag))
+  }
+
+  /// Looks the value up in a table of the words that the product accepts, ignoring case; any other word is an error.
+  func choice<Meaning>(_ meanings: KeyValuePairs<String, Meaning>) throws(ScenarioError) -> Meaning
+  {
+    if let found = meanings.first(where: { $0.key.lowercased() == text.lowercased() }) {
+      return found.value
+    }
+    let words: [String] = meanings.map(\.key)
+    throw failure(
+      "cannot be \"\(text)\"",
+      hint: Suggestion.hint(for: text, among: words) ?? "one of \(words.joined(separator: ", "))"
+    ).expecting(.value(.choice(words)))
+  }
+
+  /// Parses the value as a duration such as `30s`, `1 min` or `7d`; a bare number counts in `unit`.
+  func duration(unit: Nanoseconds) throws(ScenarioError) -> Nanoseconds {
+    let digits: Substring = text.prefix { $0.isASCII && $0.isNumber }
+    let suffix: String = text.dropFirst(digits.count).drop { $0 == " " }.lowercased()
+    let size: Int64? = suffix.isEmpty ? unit.count : Self.units.first { $0.0.contains(suffix) }?.1
+    guard let size, !digits.isEmpty else {
+      throw failure("must be a whole number of \(DurationText.describe(unit)), or have a unit")
+        .expecting(.value(.duration))
+    }
+    // Products write "never" as the largest integer; no run lasts as long as the limit.
+    let limit: Int64 = DurationText.longestVirtual.count
+    guard let count = Int64(digits), count <= limit / size else { return Nanoseconds(limit) }
+    return Nanoseconds(count * size)
+  }
+
+  /// The spellings of each unit of time, with its length in nanoseconds.
+  private static let units: [([String], Int64)] = [
+    (["us"], 1_000), (["ms", "milli", "millis", "millisecond", "milliseconds"], 1_000_000),
+    (["s", "sec", "secs", "second", "seconds"], 1_000_000_000),
+    (["m", "min", "minute", "minutes"], 60_000_000_000),
+    (["h", "hour", "hours"], 3_600_000_000_000), (["d", "day", "days"], 86_400_000_000_000),
+  ]
+}

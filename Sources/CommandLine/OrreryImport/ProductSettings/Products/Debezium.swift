@@ -1,0 +1,94 @@
+import Determinism
+import Text
+
+extension RealProduct {
+  /// Debezium's connector for PostgreSQL, together with the Kafka Connect worker that runs it.
+  static let debezium: RealProduct = RealProduct(
+    name: "debezium", title: "Debezium 3.6 for PostgreSQL, on Kafka Connect 4.0",
+    protocols: ["derived-data"], syntax: .properties
+  ) { (settings) throws(ScenarioError) in
+    let connector: String = "system.options.connector."
+    let kind: ProductValue = settings.read(
+      "connector.class", default: "io.debezium.connector.postgresql.PostgresConnector")
+    settings.set("system.options.pipeline.output", to: .text("topic"), from: kind)
+    if !kind.text.hasSuffix("PostgresConnector") {
+      settings.remark(on: kind, saying: "modelled as the connector for PostgreSQL")
+    }
+    try settings.debeziumOffsets(below: connector)
+    try settings.debeziumRecovery(below: connector)
+    try settings.duration("poll.interval.ms", default: "500", to: connector + "poll_interval")
+    try settings.duration("snapshot.delay.ms", default: "0", to: connector + "start_delay")
+    try settings.debeziumSize("max.batch.size", default: "2048", to: connector + "max_batch_size")
+    try settings.debeziumSize(
+      "incremental.snapshot.chunk.size", default: "1024", to: connector + "chunk_size")
+    try settings.debeziumTopic()
+  }
+}
+
+extension Translation {
+  /// The model's limit on the size of a batch or a snapshot's chunk.
+  private static let largestBatch: Int64 = 1_000
+
+  fileprivate mutating func debeziumOffsets(below connector: String) throws(ScenarioError) {
+    let flush: ProductValue = read("offset.flush.interval.ms", default: "60000")
+    let (interval, least): (Nanoseconds, Nanoseconds) = (
+      try flush.duration(unit: .milliseconds(1)), .milliseconds(100)
+    )
+    set(connector + "offset_flush_interval", to: .duration(max(interval, least)), from: flush)
+    if interval < least {
+      remark(on: flush, saying: "the model stores its offset every 100 ms at most")
+    }
+    // Duplicates that this setting would prevent must not be blamed on the others.
+    let once: ProductValue = read("exactly.once.source.support", default: "disabled")
+    if try once.choice(["disabled": false, "preparing": false, "enabled": true]) {
+      throw once.failure(
+        "cannot be enabled here: the model's connector does not write in transactions",
+        hint: "set it to disabled, and disregard the duplicates")
+    }
+  }
+
+  fileprivate mutating func debeziumRecovery(below connector: String) throws(ScenarioError) {
+    let slot: ProductValue = read("slot.failover", default: "false")
+    set(connector + "slot_failover", to: .flag(try slot.flag()), from: slot)
+    if try slot.flag() {
+      remark(
+        on: slot, saying: "assumes that every standby has the slot, as with sync_replication_slots")
+    }
+    let mode: ProductValue = read("snapshot.mode", default: "initial")
+    set(connector + "trust_offset", to: .flag(true), from: mode)
+    switch mode.text.lowercased() {
+    case "when_needed": break
+    case "initial", "no_data", "never":
+      remark(
+        on: mode,
+        saying: "where the slot is gone Debezium stops, and the model takes a new snapshot")
+    default:
+      throw mode.failure(
+        "cannot be \"\(mode.text)\" here", hint: "the model has initial, no_data and when_needed")
+    }
+  }
+
+  /// Translates a batch size, capped at the model's limit; a run's backlog stays below that, so a larger size changes
+  /// nothing.
+  fileprivate mutating func debeziumSize(
+    _ name: String, default defaultText: String, to path: String
+  )
+    throws(ScenarioError)
+  {
+    let size: ProductValue = read(name, default: defaultText)
+    set(path, to: .integer(min(try size.integer(), Self.largestBatch)), from: size)
+  }
+
+  /// Translates the settings of the connector's topic, which keeps the brokers' defaults where a value is unset or -1.
+  fileprivate mutating func debeziumTopic() throws(ScenarioError) {
+    let options: KeyValuePairs<String, String> = [
+      "replication.factor": "replication_factor", "partitions": "partitions",
+    ]
+    for (name, option) in options {
+      guard let value = read("topic.creation.default." + name), try value.integer() != -1 else {
+        continue
+      }
+      set("system.options.log." + option, to: .integer(try value.integer()), from: value)
+    }
+  }
+}

@@ -1,0 +1,98 @@
+import Determinism
+import Text
+
+extension RealProduct {
+  /// Kafka's Java producer: its acknowledgements, timeouts and transactions.
+  static let kafkaProducer: RealProduct = RealProduct(
+    name: "kafka-producer", title: "Apache Kafka 4.0: the Java producer", protocols: ["log-broker"],
+    syntax: .properties
+  ) { (settings) throws(ScenarioError) in
+    try settings.kafkaAcknowledgement()
+    try settings.count(
+      "max.in.flight.requests.per.connection", default: "5", to: "clients.in_flight")
+    try settings.duration("request.timeout.ms", default: "30000", to: "clients.timeout")
+    try settings.duration("delivery.timeout.ms", default: "120000", to: "clients.delivery")
+    try settings.duration("retry.backoff.ms", default: "100", to: "system.options.retry_backoff")
+    try settings.duration(
+      "metadata.max.age.ms", default: "300000", to: "system.options.metadata_max_age")
+    if let id = settings.read("transactional.id") {
+      settings.set("clients.transactions", to: .text("on"), from: id)
+    }
+    try settings.duration(
+      "transaction.timeout.ms", default: "60000", to: "system.options.transaction_timeout")
+  }
+
+  /// Kafka's Java consumer: its offsets, group membership and isolation level.
+  static let kafkaConsumer: RealProduct = RealProduct(
+    name: "kafka-consumer", title: "Apache Kafka 4.0: the Java consumer, with the classic protocol",
+    protocols: ["log-broker"], syntax: .properties
+  ) { (settings) throws(ScenarioError) in
+    let group: String = "system.options.consumers."
+    try settings.kafkaOffsets(below: group)
+    try settings.kafkaMembership(below: group)
+    let isolation: ProductValue = settings.read("isolation.level", default: "read_uncommitted")
+    let level: String = try isolation.choice([
+      "read_uncommitted": "read-uncommitted", "read_committed": "read-committed",
+    ])
+    for path in [group + "isolation", "clients.isolation"] {
+      settings.set(path, to: .text(level), from: isolation)
+    }
+  }
+}
+
+extension Translation {
+  /// Translates `acks` and `enable.idempotence`.
+  ///
+  /// As in Kafka, `acks` other than `all` switch the default idempotence off, and are an error if idempotence was asked
+  /// for.
+  fileprivate mutating func kafkaAcknowledgement() throws(ScenarioError) {
+    let acks: ProductValue = read("acks", default: "all")
+    // The scenario's own words too, since both keys have the same name.
+    let level: String = try acks.choice([
+      "all": "all", "-1": "all", "1": "leader", "0": "none", "leader": "leader", "none": "none",
+    ])
+    set("clients.acks", to: .text(level), from: acks)
+    let idempotence: ProductValue = read("enable.idempotence", default: "true")
+    let isWanted: Bool = try idempotence.flag()
+    if isWanted, level != "all", !idempotence.isDefault {
+      throw idempotence.failure(
+        "needs acks=all, and acks is \(acks.text)", hint: "Kafka's producer refuses this too")
+    }
+    set(
+      "clients.idempotence", to: .text(isWanted && level == "all" ? "on" : "off"), from: idempotence
+    )
+  }
+
+  fileprivate mutating func kafkaOffsets(below group: String) throws(ScenarioError) {
+    let automatic: ProductValue = read("enable.auto.commit", default: "true")
+    if try automatic.flag() {
+      set(group + "commit", to: .text("auto"), from: automatic)
+    } else if document[["system", "options", "consumers", "commit"]]?.kind
+      != .string("before-processing")
+    {
+      // When a manual commit happens is the application's choice, which the scenario may state.
+      set(group + "commit", to: .text("after-processing"), from: automatic)
+    }
+    try duration("auto.commit.interval.ms", default: "5000", to: group + "auto_commit_interval")
+    try choice(
+      "auto.offset.reset", default: "latest",
+      meaning: ["latest": "latest", "earliest": "earliest", "none": "none"], to: group + "reset")
+    try count("max.poll.records", default: "500", to: group + "poll_records")
+  }
+
+  fileprivate mutating func kafkaMembership(below group: String) throws(ScenarioError) {
+    try duration("session.timeout.ms", default: "45000", to: group + "session")
+    try duration("heartbeat.interval.ms", default: "3000", to: group + "heartbeat")
+    try duration("max.poll.interval.ms", default: "300000", to: group + "poll_interval")
+    if let id = read("group.instance.id") {
+      set(group + "membership", to: .text("static"), from: id)
+    }
+    // A group rebalances cooperatively only if every assignor of the list can.
+    let assignors: ProductValue = read(
+      "partition.assignment.strategy", default: "RangeAssignor,CooperativeStickyAssignor")
+    let isCooperative: Bool = assignors.text.split(separator: ",").allSatisfy {
+      $0.contains("CooperativeStickyAssignor")
+    }
+    set(group + "rebalancing", to: .text(isCooperative ? "cooperative" : "eager"), from: assignors)
+  }
+}

@@ -1,0 +1,89 @@
+import Determinism
+import Text
+
+extension RealProduct {
+  /// Patroni, the failover manager for PostgreSQL; its dynamic settings are also read below `bootstrap.dcs`.
+  static let patroni: RealProduct = RealProduct(
+    name: "patroni", title: "Patroni 4.1", protocols: ["replication", "derived-data"],
+    syntax: .yaml, needs: "postgresql"
+  ) { (settings) throws(ScenarioError) in
+    let lease: Nanoseconds = try settings.patroniLease()
+    let isSynchronous: Bool = try settings.patroniSynchronousMode()
+    try settings.postgresParameters(
+      PostgresContext(isInPatroni: true, lease: lease, managesStandbys: isSynchronous))
+  }
+}
+
+extension Translation {
+  /// Patroni's minimum for `ttl`.
+  private static let shortestLeaseSeconds: Int64 = 20
+  /// The longest `ttl` that is taken over, a day, which no run reaches.
+  private static let longestLeaseSeconds: Int64 = 86_400
+  /// Patroni's minimum for `retry_timeout`.
+  private static let shortestRetrySeconds: Int64 = 3
+
+  private mutating func dynamic(_ name: String, default defaultText: String) -> ProductValue {
+    read(name, "bootstrap.dcs." + name, default: defaultText)
+  }
+
+  /// Translates `ttl`, `loop_wait` and `retry_timeout`, and returns the length of the leader's lease.
+  ///
+  /// Patroni raises values to their minimums, and lowers them until `loop_wait + 2 * retry_timeout <= ttl`.
+  fileprivate mutating func patroniLease() throws(ScenarioError) -> Nanoseconds {
+    let (ttl, loop, retry): (ProductValue, ProductValue, ProductValue) = (
+      dynamic("ttl", default: "30"), dynamic("loop_wait", default: "10"),
+      dynamic("retry_timeout", default: "10")
+    )
+    let lease: Int64 = min(
+      max(try ttl.integer(), Self.shortestLeaseSeconds), Self.longestLeaseSeconds)
+    let timeout: Int64 = min(max(try retry.integer(), Self.shortestRetrySeconds), (lease - 1) / 2)
+    let wait: Int64 = min(max(try loop.integer(), 1), lease - 2 * timeout)
+    for (value, used) in [(ttl, lease), (loop, wait), (retry, timeout)]
+    where try value.integer() != used {
+      remark(on: value, saying: "does not fit Patroni's limits, so \(used) applies")
+    }
+    set(database + "lease", to: .duration(.seconds(lease)), from: ttl)
+    set(database + "lease_renewal", to: .duration(.seconds(wait)), from: loop)
+    // The time is shared among the members of the coordination service.
+    let share: Nanoseconds = .milliseconds(timeout * 1_000 / max(nodes(of: "coordinator") ?? 3, 1))
+    set(database + "coordinator_timeout", to: .duration(share), from: retry)
+    return .seconds(lease)
+  }
+
+  /// Translates the settings of `synchronous_mode`, and returns whether Patroni chooses the synchronous standbys.
+  fileprivate mutating func patroniSynchronousMode() throws(ScenarioError) -> Bool {
+    let mode: ProductValue = dynamic("synchronous_mode", default: "off")
+    let strict: ProductValue = dynamic("synchronous_mode_strict", default: "false")
+    let count: ProductValue = dynamic("synchronous_node_count", default: "1")
+    let isQuorum: Bool = mode.text.lowercased() == "quorum"
+    let isOn: Bool = isQuorum ? true : try mode.flag()
+    let (blocks, wanted): (Bool, Int64) = (try strict.flag(), max(try count.integer(), 1))
+    set(database + "election", to: .text(isOn ? "quorum" : "reachable"), from: mode)
+    guard isOn else {
+      for value in [strict, count] {
+        remark(on: value, saying: "has no effect without synchronous_mode")
+      }
+      return false
+    }
+    let copies: Int64 = min(wanted, (nodes(of: "server") ?? .max) - 1)
+    guard copies > 0 else { throw mode.failure("needs a standby", hint: "add one to roles.server") }
+    set(database + "acknowledge", to: .text("semi-sync"), from: mode)
+    set(database + "copies", to: .integer(copies), from: count)
+    set(database + "on_lost_follower", to: .text(blocks ? "block" : "degrade"), from: strict)
+    if !isQuorum, copies + 1 < nodes(of: "server") ?? .max {
+      remark(
+        on: mode, saying: "modelled as quorum: any standby counts, not one that Patroni has chosen")
+    }
+    if blocks, copies > 1 {
+      remark(
+        on: count, saying: "the model blocks below this number of standbys, Patroni only below one")
+    }
+    return true
+  }
+
+  /// Returns how many nodes a role has, or nil if the scenario does not give that as one number.
+  private func nodes(of role: String) -> Int64? {
+    guard case .integer(let count) = document[["system", "roles", role]]?.kind else { return nil }
+    return Int64(clamping: max(count, 0))
+  }
+}

@@ -1,0 +1,172 @@
+import Determinism
+import Text
+
+extension RealProduct {
+  /// PostgreSQL's servers, which all get the same settings, since each of them may become the primary.
+  static let postgresql: RealProduct = RealProduct(
+    name: "postgresql", title: "PostgreSQL 18", protocols: ["replication", "derived-data"],
+    syntax: .conf
+  ) { (settings) throws(ScenarioError) in
+    let lease: Nanoseconds? = settings.databaseOption("lease").flatMap {
+      try? DurationText.parseVirtual($0)
+    }
+    let isManaged: Bool = settings.databaseOption("election") == "quorum"
+    try settings.postgresParameters(
+      PostgresContext(isInPatroni: false, lease: lease, managesStandbys: isManaged))
+    for name in ["include", "include_if_exists", "include_dir"] {
+      guard let directive = settings.read(name) else { continue }
+      settings.remark(on: directive, saying: "is not followed: add what it names to files")
+    }
+  }
+}
+
+/// Says whether PostgreSQL's parameters come from Patroni's file, and what Patroni has already decided.
+struct PostgresContext {
+  /// Whether the parameters stand in Patroni's file; their defaults are then left to the section `postgresql`.
+  let isInPatroni: Bool
+  /// The length of the leader's lease, if Patroni or the scenario has set one.
+  let lease: Nanoseconds?
+  /// Whether Patroni overwrites `synchronous_standby_names`.
+  let managesStandbys: Bool
+}
+
+extension Translation {
+  /// The number of missed heartbeats after which the model gives up on a standby.
+  private static let heartbeatsPerTimeout: Int64 = 6
+
+  /// The path of the database's options in the scenario, with a final dot.
+  var database: String { hasConnector ? "system.options.database." : "system.options." }
+
+  private var hasConnector: Bool { protocolName == "derived-data" }
+
+  fileprivate func databaseOption(_ name: String) -> String? {
+    let path: [String] = (database + name).split(separator: ".").map(String.init)
+    return if case .string(let text) = document[path]?.kind { text } else { nil }
+  }
+
+  mutating func postgresParameters(_ context: PostgresContext) throws(ScenarioError) {
+    let isAsynchronous: Bool = try postgresCommit(context)
+    try postgresTimeout(context)
+    if let fsync = parameter("fsync", default: "on", context), try !fsync.flag() {
+      throw fsync.failure(
+        "cannot be off here: the model's servers always sync their log",
+        hint: "a power loss can then lose or corrupt any data; set it to on to ask about the rest")
+    }
+    if hasConnector { return try postgresSlots(context, isAsynchronous: isAsynchronous) }
+    guard let standby = parameter("hot_standby", default: "on", context) else { return }
+    if try !standby.flag() {
+      set("clients.reads_from", to: .text("leader"), from: standby)
+    } else if document[["clients", "reads_from"]] == nil {
+      // Whether it reads from standbys is the application's choice, which the scenario may state.
+      set("clients.reads_from", to: .text("any"), from: standby)
+    }
+  }
+
+  private mutating func parameter(
+    _ name: String, default defaultText: String, _ context: PostgresContext
+  ) -> ProductValue? {
+    guard context.isInPatroni else { return read(name, default: defaultText) }
+    return read("postgresql.parameters." + name, "bootstrap.dcs.postgresql.parameters." + name)
+  }
+
+  /// Translates the settings of synchronous commits, and returns whether commits are known to wait for no standby.
+  private mutating func postgresCommit(_ context: PostgresContext) throws(ScenarioError) -> Bool {
+    var wait: String? = databaseOption("synchronous_commit")
+    if let commit = parameter("synchronous_commit", default: "on", context) {
+      let word: String = (try? commit.flag()).map { $0 ? "on" : "off" } ?? commit.text.lowercased()
+      let native: String = try ProductValue(name: commit.name, text: word, span: commit.span)
+        .choice([
+          "on": "on", "remote_write": "on", "remote_apply": "remote-apply", "local": "local",
+          "off": "local",
+        ])
+      wait = wait ?? native
+      set(database + "synchronous_commit", to: .text(native), from: commit)
+      if word == "off" {
+        remark(
+          on: commit, saying: "modelled as local; PostgreSQL also loses commits in a mere crash")
+      } else if word == "remote_write" {
+        remark(
+          on: commit, saying: "modelled as on; PostgreSQL loses commits if the standby fails too")
+      }
+    }
+    guard let names = parameter("synchronous_standby_names", default: "", context) else {
+      return wait == "local"
+    }
+    let (count, hasPriorities): (Int64, Bool) = try names.synchronousStandbys()
+    guard !context.managesStandbys else {
+      remark(on: names, saying: "has no effect: with synchronous_mode, Patroni sets it")
+      return wait == "local"
+    }
+    let policy: String = count == 0 ? "async" : "semi-sync"
+    let applied: String = databaseOption("acknowledge") ?? policy
+    set(database + "acknowledge", to: .text(policy), from: names)
+    if count > 0 { set(database + "copies", to: .integer(count), from: names) }
+    if hasPriorities {
+      remark(
+        on: names, saying: "modelled as ANY \(count) (*): standbys have no names and no priorities")
+    }
+    return wait == "local" || applied == "async"
+  }
+
+  /// Translates `wal_sender_timeout`, or Patroni's lease if that is shorter, into the time after which a standby counts
+  /// as lost.
+  private mutating func postgresTimeout(_ context: PostgresContext) throws(ScenarioError) {
+    guard let value = parameter("wal_sender_timeout", default: "60s", context) else { return }
+    let timeout: Nanoseconds = try value.duration(unit: .milliseconds(1))
+    let silence: Nanoseconds =
+      [timeout > .zero ? timeout : nil, context.lease].compactMap(\.self).min() ?? .seconds(60)
+    set(database + "heartbeat", to: .duration(silence / Self.heartbeatsPerTimeout), from: value)
+    if context.lease == nil { set(database + "lease", to: .duration(silence), from: value) }
+    guard hasConnector else { return }
+    set("system.options.connector.fetch_timeout", to: .duration(silence / 2), from: value)
+  }
+
+  private mutating func postgresSlots(_ context: PostgresContext, isAsynchronous: Bool)
+    throws(ScenarioError)
+  {
+    let connector: String = "system.options.connector."
+    if let slots = parameter("synchronized_standby_slots", default: "", context) {
+      set(connector + "synchronized_standby_slots", to: .flag(!slots.text.isEmpty), from: slots)
+      if !slots.text.isEmpty, isAsynchronous {
+        remark(
+          on: slots, saying: "the model's stream waits only for synchronous standbys, and none is")
+      }
+    }
+    guard let size = parameter("max_slot_wal_keep_size", default: "-1", context) else { return }
+    let most: Int64 = 1_000_000
+    let records: Int64 = try size.kilobytes().map { min(max($0, 8), most) } ?? most
+    set(connector + "max_slot_retained", to: .integer(records), from: size)
+    if records < most { remark(on: size, saying: "the model counts 1 kB for each transaction") }
+  }
+}
+
+extension ProductValue {
+  /// Parses `synchronous_standby_names` into the number of standbys that a commit waits for, and whether they have
+  /// priorities.
+  ///
+  /// The forms are `ANY k (names)`, `FIRST k (names)`, `k (names)`, and bare names, which mean `FIRST 1`.
+  fileprivate func synchronousStandbys() throws(ScenarioError) -> (
+    count: Int64, hasPriorities: Bool
+  ) {
+    if text.allSatisfy(\.isWhitespace) { return (0, false) }
+    if text.wholeMatch(of: /\s*(?:"[^"]*"|[^\s,()"]+)(?:\s*,\s*(?:"[^"]*"|[^\s,()"]+))*\s*/) != nil
+    {
+      return (1, true)
+    }
+    guard let match = text.wholeMatch(of: /(?i)\s*(any|first)?\s*(\d+)\s*\(\s*\S.*\)\s*/),
+      let count = Int64(match.2), count > 0
+    else {
+      throw failure("cannot be read", hint: "write ANY 1 (a, b), FIRST 1 (a, b) or a list of names")
+    }
+    return (count, match.1?.lowercased() != "any")
+  }
+
+  /// Parses a size into kilobytes, where a bare number counts megabytes; returns nil for -1, which means no limit.
+  fileprivate func kilobytes() throws(ScenarioError) -> Int64? {
+    if text == "-1" { return nil }
+    guard let match = text.wholeMatch(of: /(\d{1,9})\s*(kB|MB|GB|TB)?/), let count = Int64(match.1)
+    else { throw failure("must be -1, or a whole number of kB, MB, GB or TB") }
+    let units: [Substring] = ["kB", "MB", "GB", "TB"]
+    return count << (10 * (units.firstIndex(of: match.2 ?? "MB") ?? 0))
+  }
+}

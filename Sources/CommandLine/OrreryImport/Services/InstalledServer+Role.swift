@@ -1,0 +1,155 @@
+import OrreryServers
+import Text
+
+/// Builds the role that starts an installed server; none reads the machine's configuration, and all keep their data in
+/// `/node`.
+extension InstalledServer {
+  /// Shell code that runs the scripts in `/docker-entrypoint-initdb.d` as the official images do.
+  ///
+  /// It needs a shell function `load` that takes SQL on stdin.
+  private static let initialisation: String = """
+    for file in /docker-entrypoint-initdb.d/*; do case $file in *.sh) bash "$file";; \
+    *.sql) load <"$file";; *.sql.gz) gunzip <"$file" | load;; esac; done
+    """
+
+  /// Returns the keys of the role that sets up and starts this server.
+  func keys(with settings: ServerSettings) -> JSON5Value {
+    let (setup, command): ([String], [String]) = commands(with: settings)
+    let words = { (words: [String]) -> JSON5Value in .list(words.map(JSON5Value.text)) }
+    let ready: (String, JSON5Value) =
+      readyLine.map { ("log", .text($0)) } ?? ("port", .integer(Int(settings.port) ?? 0))
+    let keys: JSON5Value = .object(of: [
+      ("command", words(command)), ("ready", .object(of: [ready])),
+      ("inherit", words(["LD_LIBRARY_PATH"])), ("preemption", .flag(false)),
+      ("env", .object(of: environment(with: settings).map { ($0.name, .text($0.text)) })),
+    ])
+    return setup.isEmpty ? keys : keys.setting("setup", to: words(setup))
+  }
+
+  /// The text in the log that shows that the server is ready; nil if an open port is proof enough.
+  private var readyLine: String? {
+    switch kind {
+    case .postgres: "ready to accept connections"
+    case .mysql, .mariadb: "ready for connections"
+    case .mongodb: "Waiting for connections"
+    case .rabbitmq: "Server startup complete"
+    case .etcd: "ready to serve client requests"
+    case .redis, .valkey, .memcached, .nats: nil
+    }
+  }
+
+  private func environment(with settings: ServerSettings) -> [ServicesImport.Variable] {
+    // Without TZ, initdb reads every time zone to find the machine's.
+    var own: [ServicesImport.Variable] = [("TZ", settings.value(of: ["TZ"]) ?? "UTC")]
+    if kind == .postgres {
+      own += [("POSTGRES_USER", settings.user), ("POSTGRES_DB", settings.database)]
+    } else if kind == .rabbitmq {
+      own += [
+        ("RABBITMQ_MNESIA_BASE", "/node/data"), ("RABBITMQ_LOG_BASE", "/node"),
+        ("RABBITMQ_LOGS", "-"),
+        ("RABBITMQ_CONFIG_FILE", "/node/rabbitmq.conf"), ("RABBITMQ_CONF_ENV_FILE", "/node/none"),
+        ("RABBITMQ_ENABLED_PLUGINS_FILE", "/node/plugins"),
+      ]
+    }
+    // The scripts of a database may read any variable.
+    guard [.postgres, .mysql, .mariadb].contains(kind) else { return own }
+    return own
+      + settings.variables.filter { variable in
+        ServicesImport.isSettable(variable.name) && !own.contains { $0.name == variable.name }
+      }
+  }
+
+  /// Returns the command that prepares the server's data, and the one that starts it.
+  ///
+  /// Orrery's options follow the user's and so override them, since those must not move the data or hide the port.
+  private func commands(with settings: ServerSettings) -> (setup: [String], command: [String]) {
+    let head: [String] = [path] + settings.arguments
+    switch kind {
+    case .postgres: return postgres(with: settings)
+    case .mysql, .mariadb: return mysql(with: settings)
+    case .redis, .valkey: return ([], head + ["--protected-mode", "no", "--dir", "/node"])
+    case .memcached: return ([], head + ["-o", "no_lru_maintainer"])
+    case .nats: return ([], head + ["--jetstream", "--store_dir", "data"])
+    case .mongodb: return ([], head + ["--dbpath", "/node", "--bind_ip_all"])
+    case .etcd:
+      let urls: [String] = [
+        "--listen-client-urls=http://0.0.0.0:2379", "--advertise-client-urls=http://127.0.0.1:2379",
+      ]
+      return ([], head + ["--data-dir=data"] + urls)
+    case .rabbitmq:
+      let lines: [String] = [
+        "loopback_users = none", "default_user = \(settings.user)",
+        "default_pass = \(settings.password)", "default_vhost = \(settings.database)",
+      ]
+      let script: String =
+        #"printf '%s\n' "$@" >rabbitmq.conf; umask 077; echo orrery >.erlang.cookie"#
+      return (Self.shell([script], with: lines), head)
+    }
+  }
+
+  private func postgres(with settings: ServerSettings) -> (setup: [String], command: [String]) {
+    let name: String = settings.database.replacing("\"", with: "\"\"")
+    let script: [String] = [
+      #"export PATH="$1:$PATH" PGHOST=/tmp PGUSER="$2" PGDATABASE="$3""#,
+      #"eval initdb --encoding UTF8 --locale C.UTF-8 "$5" -A trust -N --wal-segsize 1 '-U "$2"' data"#,
+      "echo 'host all all all trust' >>data/pg_hba.conf",
+      #"test "$3" = postgres || echo "$4" | postgres --single -F -D data postgres"#,
+      "test -d /docker-entrypoint-initdb.d || exit 0", "load() { psql -X -v ON_ERROR_STOP=1; }",
+      "pg_ctl -D data -o '-k /tmp -F' -w start", Self.initialisation, "pg_ctl -D data -w stop",
+    ]
+    let values: [String] = [
+      folder, settings.user, settings.database, "CREATE DATABASE \"\(name)\"",
+      settings.value(of: ["POSTGRES_INITDB_ARGS"]) ?? "",
+    ]
+    let server: [String] =
+      [folder + "/postgres", "-c", "shared_buffers=16MB"] + settings.arguments
+      + ["-D", "data", "-k", "/tmp", "-h", "*"]
+    // A power loss during the start can leave that file empty, and PostgreSQL then refuses to start.
+    return (
+      Self.shell(script, with: values),
+      Self.shell(["rm -f data/postmaster.pid", #"exec "$@""#], with: server)
+    )
+  }
+
+  private func mysql(with settings: ServerSettings) -> (setup: [String], command: [String]) {
+    let quoted = { (text: String) -> String in
+      "'\(text.replacing("\\", with: "\\\\").replacing("'", with: "''"))'"
+    }
+    let (name, user): (String, String) = (
+      "`\(settings.database.replacing("`", with: "``"))`", quoted(settings.user)
+    )
+    let statements: [String] = [
+      "CREATE DATABASE IF NOT EXISTS \(name);",
+      "CREATE USER root IDENTIFIED BY \(quoted(settings.rootPassword));",
+      "GRANT ALL ON *.* TO root WITH GRANT OPTION;",
+      "CREATE USER IF NOT EXISTS \(user) IDENTIFIED BY \(quoted(settings.password));",
+      "GRANT ALL ON \(name).* TO \(user);", "DROP USER root@localhost;",
+    ]
+    let options: [String] =
+      ["--no-defaults", "--character-set-server=utf8mb4", "--innodb-buffer-pool-size=32M"]
+      + (isMariaDB ? ["--innodb-log-file-size=8M"] : ["--performance-schema=off", "--mysqlx=off"])
+      + settings.arguments
+      + ["--datadir=/node/data", "--socket=/tmp/mysql.sock", "--pid-file=/tmp/mysql.pid"]
+    let script: [String] = [
+      #"export PATH="$1:$PATH" MYSQL_UNIX_PORT=/tmp/mysql.sock"#,
+      #"database=$2 password=$3; printf %s "$4" >/tmp/init.sql; shift 4"#,
+      isMariaDB
+        ? #"(shift; mariadb-install-db "$@" --skip-test-db --auth-root-authentication-method=normal)"#
+        : #""$@" --initialize-insecure"#,
+      #""$@" --skip-networking --init-file=/tmp/init.sql 2>/tmp/log & server=$!"#,
+      "until grep -qs 'ready for conn' /tmp/log; do kill -0 $server || ! cat /tmp/log; sleep 0.1; "
+        + "kill -0 $server; done",
+      #"load() { MYSQL_PWD=$password mysql --no-defaults -h localhost -u root "$database"; }"#,
+      Self.initialisation, "kill $server; wait $server",
+    ]
+    let values: [String] = [
+      folder, settings.database, settings.rootPassword, statements.joined(separator: "\n") + "\n",
+    ]
+    return (Self.shell(script, with: values + [path] + options), [path] + options)
+  }
+
+  /// Returns a command that runs lines of shell code; `values` become `$1` and so on, and thus need no quoting.
+  private static func shell(_ lines: [String], with values: [String]) -> [String] {
+    ["/bin/sh", "-ec", lines.joined(separator: "; "), "sh"] + values
+  }
+}

@@ -1,0 +1,164 @@
+import OrreryImages
+import OrreryServers
+import Text
+
+/// A server's user, password, database and port, derived from its variables and arguments as its official image does.
+struct ServerSettings {
+  typealias Variable = ServicesImport.Variable
+
+  let kind: UsualServer
+  private(set) var arguments: [String] = []
+  /// The server's environment variables, without those whose values may be secret.
+  private(set) var variables: [Variable] = []
+  /// The names of the variables whose values come from outside the Compose file, and `command` if part of that does.
+  private var hidden: [String] = []
+  /// Whether the service's command starts another program than the server itself.
+  private var hasOwnProgram: Bool = false
+
+  init(of kind: UsualServer) { self.kind = kind }
+
+  /// Reads the settings from a Compose service, on which `convert` must have been called.
+  init(of kind: UsualServer, in service: ComposeService) {
+    self.kind = kind
+    var known: ComposeVariables = ComposeVariables(
+      inheriting: service.keys[["inherit"]]?.scalars ?? [])
+    for path in service.project.variableFiles { _ = known.read(service.project.absolute(path)) }
+    let isLiteral = { [known] (text: String) -> Bool in
+      known.expanding(text[...]) == ComposeVariables().expanding(text[...])
+    }
+    var all: [(name: String, text: String, isLiteral: Bool)] =
+      (service.keys[["env"]]?.children ?? []).map {
+        let text: String = $0.value.scalar ?? ""
+        return ($0.step, known.expanding(text[...]), isLiteral(text))
+      }
+    for path in (service.keys[["env_file"]]?.scalars ?? []).reversed() {
+      all += (known.read(service.project.absolute(path)) ?? []).map { ($0.name, $0.text, false) }
+    }
+    for (name, text, isLiteral) in all where value(of: [name]) == nil && !hidden.contains(name) {
+      let isName: Bool = ["_USER", "_USERNAME", "_DB", "_DATABASE"].contains(where: name.hasSuffix)
+      if isLiteral || isName { variables.append((name, text)) } else { hidden.append(name) }
+    }
+    let words: [String] = ["entrypoint", "command"].flatMap { service.keys[[$0]]?.scalars ?? [] }
+    let program: String? = words.first.flatMap { $0.hasPrefix("-") ? nil : $0.fileName }
+    hasOwnProgram = program.map { !kind.programs.contains($0) } ?? false
+    arguments = words.dropFirst(program == nil ? 0 : 1).map {
+      ComposeVariables().expanding($0[...])
+    }
+    if !words.allSatisfy(isLiteral) { hidden.append("command") }
+  }
+
+  private var isMySQL: Bool { [.mysql, .mariadb].contains(kind) }
+
+  /// The port on which the server listens.
+  var port: String { argument(after: ["--port", "-p"]) ?? "\(kind.port)" }
+
+  var user: String {
+    switch kind {
+    case .postgres: value(of: ["POSTGRES_USER", "POSTGRESQL_USERNAME"]) ?? "postgres"
+    case .rabbitmq: value(of: ["RABBITMQ_DEFAULT_USER"]) ?? "guest"
+    default: value(of: ["MARIADB_USER", "MYSQL_USER"]) ?? "root"
+    }
+  }
+
+  var database: String {
+    switch kind {
+    case .postgres: value(of: ["POSTGRES_DB", "POSTGRESQL_DATABASE"]) ?? user
+    case .rabbitmq: value(of: ["RABBITMQ_DEFAULT_VHOST"]) ?? "/"
+    default: value(of: ["MARIADB_DATABASE", "MYSQL_DATABASE"]) ?? "test"
+    }
+  }
+
+  var password: String {
+    value(of: passwordNames) ?? argument(after: ["--requirepass"])
+      ?? (kind == .postgres ? "postgres" : kind == .rabbitmq ? "guest" : "")
+  }
+
+  var rootPassword: String { value(of: Self.rootPasswordNames) ?? "" }
+
+  private static let rootPasswordNames: [String] = ["MARIADB_ROOT_PASSWORD", "MYSQL_ROOT_PASSWORD"]
+
+  private var passwordNames: [String] {
+    switch kind {
+    case .postgres: ["POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD"]
+    case .mysql, .mariadb:
+      user == "root" ? Self.rootPasswordNames : ["MARIADB_PASSWORD", "MYSQL_PASSWORD"]
+    case .rabbitmq: ["RABBITMQ_DEFAULT_PASS"]
+    case .mongodb: ["MONGO_INITDB_ROOT_PASSWORD"]
+    default: []
+    }
+  }
+
+  /// Returns the value of the first of some variables that is set and not empty.
+  func value(of names: [String]) -> String? {
+    names.lazy.compactMap { name in variables.first { $0.name == name && !$0.text.isEmpty }?.text }
+      .first
+  }
+
+  /// Returns the value that follows one of some options in the server's arguments.
+  private func argument(after options: [String]) -> String? {
+    let words: [Substring] = arguments.flatMap { $0.split(separator: "=", maxSplits: 1) }
+    return words.drop { !options.contains(String($0)) }.dropFirst().first.map(String.init)
+  }
+
+  /// Prepares the settings for a server that is installed here, and returns a clause that says why it cannot have them,
+  /// or nil.
+  mutating func adaptToInstalledServer() -> String? {
+    // It takes any password.
+    if kind == .postgres { hidden.removeAll(where: passwordNames.contains) }
+    let needed: [String] = passwordNames + (isMySQL ? Self.rootPasswordNames : []) + ["command"]
+    if let name = hidden.first(where: needed.contains) {
+      return "its \(name) comes from a variable, whose value no scenario may hold"
+    }
+    if kind == .mongodb, !password.isEmpty { return "it has a root user" }
+    let isFixed: Bool = [.mongodb, .rabbitmq].contains(kind) && !arguments.isEmpty
+    return hasOwnProgram || isFixed ? "it has a command of its own" : nil
+  }
+
+  /// Returns the variables, such as `DATABASE_URL`, by which tests find the server at a port of localhost.
+  ///
+  /// If the password is not known, the variables that would contain it are left out, so the tests keep their own.
+  func variablesOfClients(at port: String) -> [Variable] {
+    let host: String = "127.0.0.1"
+    let login: String = Self.escaped(user) + (password.isEmpty ? "" : ":" + Self.escaped(password))
+    let url = { (scheme: String) -> String in
+      "\(scheme)://\(login)@\(host):\(port)/\(Self.escaped(database))"
+    }
+    let secret: String = password.isEmpty ? "" : ":\(Self.escaped(password))@"
+    let all: [Variable] =
+      switch kind {
+      case .postgres:
+        [
+          ("PGHOST", host), ("PGPORT", port), ("PGUSER", user), ("PGPASSWORD", password),
+          ("PGDATABASE", database), ("PGSSLMODE", "disable"), ("DATABASE_URL", url("postgresql")),
+        ]
+      case .redis, .valkey:
+        [
+          ("REDIS_URL", "redis://\(secret)\(host):\(port)"), ("REDIS_HOST", host),
+          ("REDIS_PORT", port),
+        ]
+      case .mysql, .mariadb:
+        [
+          ("MYSQL_HOST", host), ("MYSQL_TCP_PORT", port), ("MYSQL_PORT", port),
+          ("MYSQL_USER", user),
+          ("MYSQL_PWD", password), ("MYSQL_DATABASE", database), ("DATABASE_URL", url("mysql")),
+        ]
+      case .memcached: [("MEMCACHE_SERVERS", "\(host):\(port)")]
+      case .mongodb: password.isEmpty ? [("MONGODB_URI", "mongodb://\(host):\(port)")] : []
+      case .rabbitmq: [("AMQP_URL", url("amqp")), ("RABBITMQ_URL", url("amqp"))]
+      case .etcd: [("ETCDCTL_ENDPOINTS", "http://\(host):\(port)")]
+      case .nats: [("NATS_URL", "nats://\(host):\(port)")]
+      }
+    guard hidden.contains(where: (passwordNames + ["command"]).contains) else { return all }
+    return all.filter { !["_URL", "_URI", "PASSWORD", "_PWD"].contains(where: $0.name.hasSuffix) }
+  }
+
+  /// Percent-encodes a text for use in a URL.
+  private static func escaped(_ text: String) -> String {
+    text.utf8.map { (byte: UInt8) -> String in
+      let sign: Character = Character(Unicode.Scalar(byte))
+      let isPlain: Bool = sign.isASCII && (sign.isLetter || sign.isNumber || "-._~".contains(sign))
+      return isPlain
+        ? String(sign) : (byte < 16 ? "%0" : "%") + String(byte, radix: 16).uppercased()
+    }.joined()
+  }
+}

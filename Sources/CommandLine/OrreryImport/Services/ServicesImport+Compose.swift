@@ -1,0 +1,171 @@
+import OrreryImages
+import OrreryPlatform
+import OrreryServers
+import Scenarios
+import Terminal
+import Text
+
+/// Imports the services of a Compose project: each runs in its image if this machine has that, and otherwise as an
+/// installed server.
+extension ServicesImport {
+  /// Adds the chosen services; without a choice, all but the project's own code and tests.
+  mutating func add(_ project: ComposeProject, only chosen: [String])
+    throws(CommandFailure)
+  {
+    let all: [ComposeService] = try services(of: project, only: chosen)
+    var kept: [ComposeService] = all.filter { service in
+      let isOfProject: Bool =
+        ComposeService.usualTestNames.contains(service.name)
+        || service.resolved[["build"]] != nil && !service.hasImage && service.kind == nil
+      return chosen.contains(service.name) || !isOfProject
+    }
+    let omitted: [String] = all.map(\.name).filter { !kept.map(\.name).contains($0) }
+    if !omitted.isEmpty {
+      caller.note("not started, being the project's own code: \(omitted.joined(separator: ", "))")
+    }
+    guard !kept.isEmpty else { throw caller.failure("the file has no server to start") }
+    if project.folder != FileManager.default.currentDirectoryPath {
+      options = options.setting("folder", to: .text(project.folder))
+    }
+    for index in kept.indices {
+      kept[index].imageVolumes = try? kept[index].localImage.get().volumes
+    }
+    var containers: [ComposeService] = []
+    for var service in kept {
+      service.convert(from: service.image, among: kept, isTest: false)
+      try add(service, besides: kept)
+      if service.hasImage { containers.append(service) }
+    }
+    let further: [(String, JSON5Value)] = [
+      ("not_carried_over", .list(ComposeScenario.notCarriedOver(of: containers))),
+      ("hostnames", ComposeScenario.replicaNames(of: kept)),
+    ]
+    options = options.filled(with: further.filter { !$1.children.isEmpty })
+  }
+
+  /// Returns the chosen services with their dependencies; without a choice, it begins with all that have no profile.
+  private func services(
+    of project: ComposeProject, only chosen: [String]
+  ) throws(CommandFailure) -> [ComposeService] {
+    let all: [ComposeService] = try project.servicesInStartOrder(for: caller)
+    if let name = chosen.first(where: { !all.map(\.name).contains($0) }) {
+      throw caller.failure(
+        "the file has no service \"\(name)\"", "it has \(all.map(\.name).joined(separator: ", "))")
+    }
+    var wanted: [String] =
+      chosen.isEmpty ? all.filter { $0.resolved[["profiles"]] == nil }.map(\.name) : chosen
+    for service in all.reversed() where wanted.contains(service.name) {
+      wanted += service.dependencies.map(\.name)
+    }
+    return all.filter { wanted.contains($0.name) }
+  }
+
+  /// Adds the role of one converted service, and the variables by which the tests find it.
+  private mutating func add(_ service: ComposeService, besides all: [ComposeService])
+    throws(CommandFailure)
+  {
+    var settings: ServerSettings? = service.kind.map { ServerSettings(of: $0, in: service) }
+    var keys: JSON5Value = service.keys
+    if service.hasImage {
+      try prepareImage(of: service)
+      keys = keys.filled(with: [("memory_mib", .integer(ComposeService.usualMemory))])
+      if settings != nil { keys = keys.setting("preemption", to: .flag(false)) }
+    } else if var own = settings {
+      keys = try installedKeys(for: service, with: &own)
+      settings = own
+      allowForStart(of: own.kind)
+    } else if let error = service.platformError {
+      throw caller.failure("cannot use the image \(service.image)", error.description)
+    } else {
+      let others: [String] = all.filter { $0.kind != nil }.map(\.name)
+      throw caller.failure(
+        "\(service.name) needs the image \(service.image), which is not on this machine",
+        "run docker pull \(service.image)",
+        others.isEmpty || service.project.isOfWorkflow
+          ? "" : "or choose services, as in --with FILE:\(others.joined(separator: ","))")
+    }
+    if let settings {
+      let usual: String = "\(settings.port):\(settings.port)"
+      if keys[["publish"]] == nil, !publishedPorts.contains(settings.port) {
+        keys = keys.setting("publish", to: .list([.text(usual)]))
+      }
+      let mapping: String? = keys[["publish"]]?.scalars.first { $0.hasSuffix(":" + settings.port) }
+      if let mapping { add(settings.variablesOfClients(at: String(mapping.prefix { $0 != ":" }))) }
+    }
+    add(role: service.role, count: .integer(service.replicas), keys: keys)
+  }
+
+  /// Checks that a service can run in its image, and sets the options that this needs.
+  private mutating func prepareImage(of service: ComposeService) throws(CommandFailure) {
+    if let refusal = service.refusals.first {
+      throw caller.failure("\(service.name) asks for \(refusal), which a simulated machine lacks")
+    }
+    if !service.omissions.isEmpty {
+      caller.note(
+        "not carried over of \(service.name): \(service.omissions.joined(separator: "; "))")
+    }
+    allowForStart(of: nil)
+    guard JSON5Writer.line(service.keys).contains("$") || service.keys[["env_file"]] != nil else {
+      return
+    }
+    options = options.setting(
+      "variables", to: .list(service.project.variableFiles.map(JSON5Value.text)))
+  }
+
+  /// Returns the keys of a role in which an installed server replaces a service whose image is missing.
+  private func installedKeys(
+    for service: ComposeService, with settings: inout ServerSettings
+  )
+    throws(CommandFailure) -> JSON5Value
+  {
+    let server: InstalledServer = try InstalledServer(
+      settings.kind, standingFor: service.image, for: caller)
+    if let obstacle = settings.adaptToInstalledServer() {
+      throw caller.failure(
+        "the installed \(server.title) cannot stand in for \(service.name): \(obstacle)",
+        "change that, or run docker pull \(service.image)")
+    }
+    caller.note(
+      service.platformError.map { "\(service.image): \($0); using the installed \(server.title)" }
+        ?? "no image \(service.image) here; using the installed \(server.title)")
+    // Only a container's files are interpolated.
+    let inline: [String] = (service.keys[["files"]]?.children ?? []).filter {
+      $0.value[["content"]]?.scalar?.contains("$") == true
+    }.map(\.step)
+    let lost: [String] = inline + (service.keys[["volumes"]]?.scalars ?? [])
+    if !lost.isEmpty {
+      caller.note("not carried over of \(service.name): \(lost.joined(separator: "; "))")
+    }
+    let own: JSON5Value = service.keys.changing(["files"]) { $0.removing(inline) } ?? service.keys
+    let kept: [String] = [
+      "publish", "files", "aliases", "hostname", "after", "after_start", "network_of",
+      "extra_hosts",
+    ]
+    return server.keys(with: settings).filled(
+      with: own.children.filter { kept.contains($0.step) }.map { ($0.step, $0.value) })
+  }
+}
+
+extension ComposeService {
+  /// The well-known server that the service runs, judged by the last part of its image's name.
+  fileprivate var kind: UsualServer? {
+    let name: Substring = image.prefix { $0 != "@" }.split(separator: "/").last ?? ""
+    return UsualServer(named: String(name.prefix { $0 != ":" }))
+  }
+
+  /// Whether the service's image is on this machine; false also if the container engine does not answer.
+  fileprivate var hasImage: Bool { (try? localImage.get()) != nil }
+
+  /// The error that says that the image is here but built for another platform; otherwise nil.
+  fileprivate var platformError: ImageError? {
+    if case .failure(let error) = localImage, error.isOfOtherPlatform { error } else { nil }
+  }
+
+  fileprivate var localImage: Result<ContainerImage, ImageError> {
+    Result { () throws(ImageError) in
+      try ContainerImage.named(image, from: project.folder, pulling: .never) {
+        StandardError.write("\(PrintableText($0))\n")
+      }
+    }
+  }
+}

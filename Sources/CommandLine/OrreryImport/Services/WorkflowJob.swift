@@ -1,0 +1,200 @@
+import OrreryPlatform
+import Terminal
+import Text
+
+/// A job of a GitHub workflow, with one combination of its matrix.
+struct WorkflowJob {
+  typealias Variable = ServicesImport.Variable
+
+  /// The value that both a service and the tests get in place of a GitHub secret that the service uses.
+  private static let placeholder: String = "placeholder"
+
+  private let caller: ImportCaller
+  private let root: YAMLNode
+  private let job: YAMLNode
+  private let name: String
+  /// The values of expressions such as `matrix.version`; if a name occurs twice, the first entry counts.
+  private var known: [Variable] = []
+
+  /// Finds the job with services in a workflow; each of `choices` is a job's name, or `KEY=VALUE` for its matrix.
+  init(in root: YAMLNode, at path: String, choosing choices: [String], for caller: ImportCaller)
+    throws(CommandFailure)
+  {
+    let jobs: [(key: String, value: YAMLNode)] = (root["jobs"]?.members ?? []).filter {
+      $0.value["services"]?.members.isEmpty == false
+    }
+    let names: [String] = jobs.map(\.key)
+    let ofTests: [String] = names.filter { $0.contains("test") || names.count == 1 }
+    let likely: [String] = ofTests.count == 1 ? ofTests : names.filter(["test", "tests"].contains)
+    guard let example = names.first else {
+      throw caller.failure(
+        "no job of \(path) has services", "name the servers instead, as in --with postgres,redis")
+    }
+    let chosen: String? = choices.first { !$0.contains("=") } ?? likely.first
+    guard let found = jobs.first(where: { $0.key == chosen }) else {
+      throw caller.failure(
+        chosen.map { "\(path) has no job \"\($0)\" with services" }
+          ?? "several jobs of \(path) have services",
+        "choose one of \(names.joined(separator: ", "))", "as in --with \(path):\(example)")
+    }
+    self.caller = caller
+    (self.root, job, name) = (root, found.value, found.key)
+    try chooseCombination(with: choices.filter { $0.contains("=") })
+    for (service, keys) in job["services"]?.members ?? [] { addFacts(of: keys, named: service) }
+    known.append(("github.workspace", FileManager.default.currentDirectoryPath))
+    for (key, value) in (root["env"]?.members ?? []) + (job["env"]?.members ?? []) {
+      if let text = expanding(value.text ?? "") { known.insert(("env." + key, text), at: 0) }
+    }
+    if names.count > 1, choices.isEmpty {
+      caller.note("using the job \(name); --with FILE:JOB chooses another")
+    }
+  }
+
+  /// Picks one combination of the matrix: the user's choices, the first value of each other key, and what `include`
+  /// adds to those.
+  private mutating func chooseCombination(with choices: [String]) throws(CommandFailure) {
+    let matrix: YAMLNode? = job["strategy"]?["matrix"]
+    let pairs = { (node: YAMLNode, name: String) -> [Variable] in
+      node.values(named: name).map { ($0.name, $0.text) }
+    }
+    let used: [String] = job.scalars.flatMap { node in
+      node.value.text.matches(of: /matrix\.[\w.-]+/).map { String($0.output) }
+    }
+    for choice in choices {
+      let key: Substring = choice.prefix { $0 != "=" }
+      guard used.contains("matrix.\(key)") else {
+        throw caller.failure("the job \(name) does not use matrix.\(key)")
+      }
+      known.append(("matrix.\(key)", String(choice.dropFirst(key.count + 1))))
+    }
+    for (key, values) in matrix?.members ?? [] where !["include", "exclude"].contains(key) {
+      known += values.items.prefix(1).flatMap { pairs($0, "matrix." + key) }
+    }
+    let entries: [[Variable]] = (matrix?["include"]?.items ?? []).map { pairs($0, "matrix") }
+    for entry in entries where entry.allSatisfy({ value(of: $0.name) ?? $0.text == $0.text }) {
+      known += entry
+    }
+    known += entries.first ?? []
+    known.removeAll { $0.text.contains("${{") }
+  }
+
+  /// Records the values of the expressions for a service's secrets and published ports.
+  private mutating func addFacts(of service: YAMLNode, named name: String) {
+    for value in service.values(named: name) {
+      known += value.text.matches(of: /secrets\.[\w-]+/).map {
+        (String($0.output), Self.placeholder)
+      }
+    }
+    for port in (service["ports"]?.items ?? []).compactMap({ expanding($0.text ?? "") }) {
+      let parts: [Substring] = port.prefix { $0 != "/" }.split(separator: ":").suffix(2)
+      guard let local = parts.first, let target = parts.last else { continue }
+      known.append(("job.services.\(name).ports.\(target)", String(local)))
+    }
+  }
+
+  private func value(of name: String) -> String? { known.first { $0.name == name }?.text }
+
+  /// Replaces each `${{ … }}` in a text; returns nil if one is more than known names and literals joined by `||`.
+  private func expanding(_ text: String) -> String? {
+    var isKnown: Bool = true
+    let result: String = text.replacing(/\$\{\{(.*?)\}\}/) { match -> String in
+      let terms: [Substring] = match.1.split(separator: "||").map(\.withoutBlanks)
+      let values: [String] = terms.compactMap { term in
+        term.wholeMatch(of: /'([^']*)'|([0-9.]+)/).map { String($0.1 ?? $0.2 ?? "") }
+          ?? value(of: String(term).replacing("[", with: ".").replacing(/[\]']/, with: ""))
+      }
+      isKnown = isKnown && !values.isEmpty && !match.1.contains(/&&|[=(!<>]/)
+      return values.first { !$0.isEmpty } ?? ""
+    }
+    return isKnown ? result : nil
+  }
+
+  /// Returns the variables for a test command: those of the steps that run the same program, then the job's, then the
+  /// workflow's.
+  func environment(of command: [String]) -> [Variable] {
+    let steps: [YAMLNode] = (job["steps"]?.items ?? []).filter { step in
+      let line: String = step["run"]?.text ?? ""
+      return (expanding(line) ?? line).split(whereSeparator: \.isWhitespace).contains {
+        String($0).fileName == command[0].fileName
+      }
+    }
+    var (found, unknown): ([Variable], [String]) = ([], [])
+    for (name, value) in (steps + [job, root]).flatMap({ $0["env"]?.members ?? [] })
+    where !unknown.contains(name) && !found.contains(where: { $0.name == name }) {
+      guard let text = expanding(value.text ?? "") else {
+        unknown.append(name)
+        continue
+      }
+      found.append((name, text))
+    }
+    if !unknown.isEmpty {
+      caller.note(
+        "left to your shell, since only GitHub knows them: " + unknown.joined(separator: ", "))
+    }
+    return found
+  }
+
+  /// Returns the job's services as a Compose project.
+  func project() throws(CommandFailure) -> ComposeProject {
+    var services: JSON5Value = .object(of: [])
+    for (name, node) in job["services"]?.members ?? [] {
+      guard let imageNode = node.text == nil ? node["image"] : node else {
+        throw CommandFailure(badInput: node.value.renamed(name).failure("needs an image").render())
+      }
+      // GitHub starts no service with an empty image.
+      let image: JSON5Value = try converting(imageNode)
+      guard image.scalar?.isEmpty == false else { continue }
+      var keys: JSON5Value = .object(of: [("image", image)])
+      for key in ["env", "ports", "volumes", "command", "entrypoint"] {
+        guard let value = node[key] else { continue }
+        keys = keys.setting(key == "env" ? "environment" : key, to: try converting(value))
+      }
+      let options: String = try node["options"].map(converting)?.scalar ?? ""
+      services = services.setting(name, to: Self.adding(options, to: keys))
+    }
+    let folder: String = FileManager.default.currentDirectoryPath
+    let documents: ComposeProject.Documents = try ComposeReader(
+      folder: folder, variableFiles: [], caller: caller
+    ).documents(of: .object(of: [("services", services)]))
+    var project: ComposeProject = ComposeProject(
+      resolved: documents.resolved, written: documents.written, folder: folder, variableFiles: [])
+    project.isOfWorkflow = true
+    return project
+  }
+
+  /// Converts a YAML value to JSON with its expressions replaced and its dollar signs escaped for Compose.
+  private func converting(_ node: YAMLNode) throws(CommandFailure) -> JSON5Value {
+    let unknown: YAMLNode? = node.scalars.first { expanding($0.value.text) == nil }
+    if let value = unknown?.value.renamed("this value") {
+      let hint: String =
+        value.text.contains("matrix.")
+        ? "choose it, as in --with FILE:\(name),KEY=VALUE for matrix.KEY"
+        : "only matrix, env and secrets are known; name the servers, as in --with postgres"
+      throw CommandFailure(
+        badInput: value.failure("has an expression that only GitHub knows", hint: hint).render())
+    }
+    return node.json { (expanding($0) ?? $0).replacing("$", with: "$$") }
+  }
+
+  /// Adds those options of `docker create` that change what a server does, such as `--env`, to a service's keys.
+  private static func adding(_ options: String, to service: JSON5Value) -> JSON5Value {
+    let words: [String] = (ShellWord.split(options.replacing("\n", with: " ")) ?? [])
+      .flatMap {
+        $0.hasPrefix("--") ? $0.split(separator: "=", maxSplits: 1).map(String.init) : [$0]
+      }
+    var keys: JSON5Value = service
+    for (option, text) in zip(words, words.dropFirst()) {
+      if option == "--health-cmd" {
+        keys = keys.setting("healthcheck", to: .object(of: [("test", .text(text))]))
+      } else if ["--entrypoint", "--hostname", "--user"].contains(option) {
+        keys = keys.setting(String(option.dropFirst(2)), to: .text(text))
+      } else if ["-e", "--env"].contains(option) {
+        let name: String = String(text.prefix { $0 != "=" })
+        let all: JSON5Value = keys[["environment"]] ?? .object(of: [])
+        keys = keys.setting(
+          "environment", to: all.setting(name, to: .text(String(text.dropFirst(name.count + 1)))))
+      }
+    }
+    return keys
+  }
+}
