@@ -91,7 +91,7 @@ let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration:
 /// Large modules in which campaigns spend little time: they are optimised for size.
 let cold: Set<String> = [
   "OrreryServers", "OrreryImages", "OrreryCapture", "OrreryCommands", "Reporting", "CheckerAudit",
-  "OrreryDrivers", "Maelstrom", "Scenarios",
+  "OrreryDrivers", "Maelstrom", "Scenarios", "OrreryImport",
 ]
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 
@@ -237,8 +237,16 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     ]
   ),
   (
+    "OrreryImport",
+    [
+      "OrreryServers", "Supervisor", "OrreryImages", "OrreryLinux", "SystemKit", "Scenarios",
+      "Terminal", "Text", "OrreryPlatform", "Determinism",
+    ]
+  ),
+  (
     "OrreryCommands",
     [
+      "OrreryImport",
       "Benchmarks", "SystemKit", "Reporting", "Terminal", "Scenarios", "Text", "Traces",
       "Exploration", "CheckerAudit", "PropertyCheckers", "Checking", "Histories", "Simulation",
       "ProtocolKit", "Determinism", "Maelstrom", "Supervisor", "OrreryPlatform", "OrreryExhaustion",
@@ -289,7 +297,7 @@ let forTests: Set<String> = ["OrreryReplay", "OrreryConcurrency", "OrreryTesting
 /// What has no public declaration, and comes with the modules that use it.
 let unlisted: Set<String> = [
   "OrreryCapture", "OrreryDrivers", "OrreryServers", "OrreryDisk", "OrreryImages", "OrreryTCP",
-  "OrreryLinux",
+  "OrreryLinux", "OrreryImport",
 ]
 
 /// Families of systems, each in a folder of its own below `Sources/Systems`, and the families whose
@@ -446,7 +454,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
     [
       "OrreryCommands", "orrery", "Reporting", "Terminal", "Scenarios", "Text", "Determinism",
       "Supervisor", "TestKit", "CheckerAudit", "OrreryPlatform", "OrreryWorkbench", "Consensus",
-      "Catalog", "SystemKit",
+      "Catalog", "SystemKit", "OrreryImport",
     ]
   ),
   ("ProgramTests", ["orrery", "Simulation", "Supervisor", "OrreryLinux", "OrreryWorkbench"]),

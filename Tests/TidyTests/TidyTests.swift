@@ -85,7 +85,7 @@ struct TidyTests {
   @Test func `no module is imported for the package alone`() {
     // No module specialises their code.
     let exempt: Set<String> = Self.supervision.union([
-      "OrreryConcurrency", "OrreryTesting", "OrreryDrivers", "OrreryServers",
+      "OrreryConcurrency", "OrreryTesting", "OrreryDrivers", "OrreryServers", "OrreryImport",
     ])
     for file in Repository.sources where !exempt.contains(file.module) {
       let imports = file.code.lines.filter { $0.hasPrefix("package import ") }.map(String.init)

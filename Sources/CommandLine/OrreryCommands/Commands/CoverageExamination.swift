@@ -1,4 +1,5 @@
 import Terminal
+import OrreryImport
 import OrreryPlatform
 import Scenarios
 import SystemKit

@@ -1,5 +1,6 @@
 import Terminal
 import Determinism
+import OrreryImport
 import OrreryPlatform
 import Text
 import Exploration

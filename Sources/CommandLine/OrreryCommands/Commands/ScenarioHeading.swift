@@ -1,3 +1,4 @@
+import OrreryImport
 import Scenarios
 import Text
 

@@ -32,7 +32,7 @@ enum ProgramPermission {
   /// Allows the commands of `--allow`.
   static func grant(_ texts: [String]) throws(CommandFailure) {
     for text in texts {
-      guard let command = words(of: text), !command.isEmpty else {
+      guard let command = ShellWord.split(text), !command.isEmpty else {
         throw CommandFailure(
           "\(Program.name): --allow needs a command, with its quotes closed\n", code: .usage)
       }
@@ -136,23 +136,5 @@ enum ProgramPermission {
       let escaped = word.unicodeScalars.map { $0 == "\"" || $0 == "\\" ? "\\\($0)" : "\($0)" }
       return isPlain ? word : "\"\(escaped.joined())\""
     }.joined(separator: " ")
-  }
-
-  /// Splits at spaces, with a shell's quotes and backslashes; nil if a quote stays open.
-  static func words(of text: String) -> [String]? {
-    var (words, word, quote) = ([String](), String?.none, Unicode.Scalar?.none)
-    var rest = text.unicodeScalars[...]
-    while let scalar = rest.popFirst() {
-      if scalar == "\\", quote != "'", let next = rest.popFirst() {
-        word = (word ?? "") + String(next)
-      } else if scalar == quote || quote == nil && (scalar == "'" || scalar == "\"") {
-        (word, quote) = (word ?? "", quote == nil ? scalar : nil)
-      } else if scalar == " ", quote == nil {
-        words += word.take().map { [$0] } ?? []
-      } else {
-        word = (word ?? "") + String(scalar)
-      }
-    }
-    return quote == nil ? words + (word.map { [$0] } ?? []) : nil
   }
 }
