@@ -259,8 +259,8 @@ def test_without_compose_the_scenario_is_the_same(project):
     for has_compose in True, False:
         assert ("Compose file itself" in project.orrery(arguments)) != has_compose
         text = (project.folder / "compose.json5").read_text()
-        # Compose sorts services and keys, and Orrery keeps the order of the file.
-        scenarios.append(sorted(text.replace(",", " ").split()))
+        # Compose sorts services and keys. Orrery keeps the order of the file but not a block's last line break.
+        scenarios.append(sorted(text.replace('\\n"', '"').replace(",", " ").split()))
         (project.folder / "compose.json5").unlink()
         (project.folder / "tools/docker-compose").unlink(missing_ok=True)
     assert scenarios[0] == scenarios[1]

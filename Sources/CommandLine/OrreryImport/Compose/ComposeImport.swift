@@ -14,6 +14,7 @@ package struct ComposeImport {
     /// Whether the image was found by its tag alone, although the service pins it with a digest.
     var isUnpinned: Bool = false
 
+    /// Tells a service which volumes its image declares, and notes a digest that could not be checked.
     func apply(to service: inout ComposeService) {
       service.imageVolumes = image?.volumes
       guard isUnpinned else { return }

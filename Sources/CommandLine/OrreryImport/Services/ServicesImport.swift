@@ -14,8 +14,7 @@ package struct ServicesImport {
   )
   typealias Variable = (name: String, text: String)
 
-  /// The settings of a network that behaves as loopback does: it keeps the order of packets, and a round trip takes 100
-  /// µs.
+  /// The settings of a network like loopback: packets keep their order, and a round trip takes 100 µs.
   private static let loopback: JSON5Value = .object(of: [
     ("delay", .text("50us")), ("order", .text("fifo")),
   ])

@@ -18,7 +18,7 @@ final class CacheEntry {
   private let path: String
   private var lock: Descriptor?
 
-  /// Finds the entry for a key; `kind` is its file extension. Fails if the cache is off.
+  /// Finds the entry for a key, with `kind` as its file extension; fails if the cache is off.
   init?(_ kind: String, key: String) {
     guard let cache = ResultCache.shared else { return nil }
     let hash: String = SHA256(Array(key.utf8)).hex

@@ -7,7 +7,7 @@ import OrreryPlatform
 ///
 /// It is written or read once, from start to end. A damaged or truncated record reads as the end of the file.
 final class RecordFile {
-  /// The first bytes of the file. Entries of older versions begin with a random number, and so are never read.
+  /// The first bytes of the file; entries of older versions begin with a random number, and so are misses.
   private static let magic: [UInt8] = Array("orrery1\n".utf8)
   /// The bytes of a record's size and checksum, which are two 64-bit words.
   private static let headerSize: UInt64 = 16
