@@ -34,11 +34,11 @@ package struct HTTPFramer {
   package private(set) var expectsContinue: Bool = false
   /// Whether the message has an `Upgrade` header that the server is likely to accept.
   package private(set) var asksForUpgrade: Bool = false
-  /// The value of the last `Content-Length` header so far.
+  /// The value of the last `Content-Length` header so far; nil if there is none, or it is no valid length.
   package private(set) var length: Int?
   /// The line that the last call of `take` has completed, without its line ending; otherwise nil.
   package private(set) var completedLine: ArraySlice<UInt8>?
-  /// Whether the start line is CONNECT, a 101, or has an implausible method or status.
+  /// Whether the message is a CONNECT or a 101, or has an implausible method, status or length.
   private var leavesHTTP: Bool = false
   private var line: [UInt8] = []
 
@@ -89,7 +89,10 @@ package struct HTTPFramer {
   private mutating func next(after text: ArraySlice<UInt8>) -> Part {
     switch part {
     case .startLine: return text.isEmpty ? .startLine : read(startLine: text) ? .field : .malformed
-    case .field: return text.isEmpty ? body : read(field: text) ? .field : .malformed
+    case .field:
+      guard !text.isEmpty else { return body }
+      read(field: text)
+      return .field
     case .chunkSize:
       let digits: String = Self.word(text.prefix { $0 != UInt8(ascii: ";") })
       guard let size = Int(digits, radix: 16), size >= 0 else { return .malformed }
@@ -124,14 +127,14 @@ package struct HTTPFramer {
     return true
   }
 
-  /// Reads a header, and returns false if it gives a length that is no number.
-  private mutating func read(field text: ArraySlice<UInt8>) -> Bool {
+  /// Reads a header, and records what it says about the framing.
+  private mutating func read(field text: ArraySlice<UInt8>) {
     let name: ArraySlice<UInt8> = text.prefix { $0 != UInt8(ascii: ":") }
     let value: ArraySlice<UInt8> = text.dropFirst(name.count + 1)
     switch Self.word(name) {
     case "content-length":
-      guard let size = Int(Self.word(value)), size >= 0 else { return false }
-      length = size
+      length = Int(Self.word(value)).flatMap { $0 >= 0 ? $0 : nil }
+      if length == nil { leavesHTTP = true }
     case "transfer-encoding": isChunked = Self.word(value).hasSuffix("chunked")
     case "expect": expectsContinue = true
     // Java's client offers h2c with every request, Apache's offers TLS, and most servers ignore both.
@@ -139,7 +142,6 @@ package struct HTTPFramer {
       asksForUpgrade = Self.word(value) != "h2c" && !Self.word(value).hasPrefix("tls/")
     default: break
     }
-    return true
   }
 
   /// Returns a header's name or value in lower case and without white space.

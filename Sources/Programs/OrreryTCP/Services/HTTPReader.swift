@@ -96,8 +96,8 @@ struct HTTPReader {
     case "content-length":
       let size: Int = try Self.size(value, radix: 10)
       guard before.length ?? size == size else { throw Self.refusal("the request has two lengths") }
-      // The framer rejects a length that overflows an integer.
-      if framer.part == .malformed { try admit(size) }
+      // The framer has no length if the number overflows an integer.
+      if framer.length == nil { try admit(size) }
     case "transfer-encoding":
       guard words == ["chunked"], framer.isChunked, !before.isChunked else {
         throw Self.refusal("the only transfer encoding is chunked")
