@@ -1,36 +1,39 @@
-/// The writes to one node's disk, each with what became of it.
+/// A record of the writes and other operations on one node's disk, with whether each became durable or was lost.
 package final class CapturedDisk {
+  /// The bytes that one write changed in a file.
   package struct Write: Sendable {
     package enum Fate: Sendable {
       case unsynced
       case synced(Moment)
-      /// The kernel wrote it back without being asked, or a power loss spared it.
+      /// The kernel wrote the bytes back without being asked, or they survived a power loss unsynced.
       case writtenBack(Moment)
-      /// A power loss undid it, or a failed sync dropped its page.
+      /// A power loss undid the write, or a failed sync dropped its page.
       case lost(Moment)
     }
 
-    /// What tells its file from all others, and its name at the time.
+    /// The number that identifies the file within the run, and the file's name at the time of the write.
     package let file: (number: Int, name: String)
-    /// Without the bytes at either end that it left as they were, since databases rewrite whole pages.
+    /// Where `bytes` begin in the file.
+    ///
+    /// Unchanged bytes at either end of the write are left out, since databases rewrite whole pages.
     package let offset: Int
     package let bytes: [UInt8]
-    /// For a store through a mapping, when a sync or a scan came upon it.
+    /// When the write happened; for a store through a memory mapping, when a sync or a scan first noticed it.
     package let moment: Moment
     package fileprivate(set) var fate: Fate = .unsynced
-    /// Its place among all changes of the disk.
+    /// The write's position among all changes of the disk.
     fileprivate let sequence: Int
 
     package var range: Range<Int> { offset..<offset + bytes.count }
   }
 
-  /// Something that a program has done to the disk, or has tried to.
+  /// Something that a program has done to the disk, or has tried to do.
   package struct Operation: Sendable {
     package enum Kind: Equatable, Sendable {
       case write(Range<Int>)
-      /// Through a mapping; it is noticed late.
+      /// A write through a memory mapping, which is noticed only later.
       case store(Range<Int>)
-      /// A write of which the disk had room for only so many bytes.
+      /// A write of which only `fitting` bytes had room on the disk.
       case shortWrite(Range<Int>, fitting: Int)
       case resize(from: Int, to: Int)
       case rename(from: String)
@@ -39,36 +42,38 @@ package final class CapturedDisk {
     }
 
     package let kind: Kind
-    /// Empty for a sync of a directory or of everything.
+    /// The file's name; empty for a sync of a directory or of the whole disk.
     package let name: String
     package let moment: Moment
-    /// The power loss that undid it, and how many bytes of a write that took.
+    /// The power loss that undid the operation, and for a write the number of bytes that were lost.
     package fileprivate(set) var loss: (moment: Moment, bytes: Int)?
-    /// Nil if it changed nothing.
+    /// The operation's position among all changes of the disk; nil if it changed nothing.
     fileprivate let sequence: Int?
   }
 
-  /// A file is truncated to a size, or without one loses its last name.
+  /// The truncation of a file to `size`, or if that is nil, the removal of the file's last name.
   package typealias Cut = (file: Int, name: String, size: Int?, moment: Moment)
 
   package private(set) var writes: [Write] = []
   package private(set) var operations: [Operation] = []
   package private(set) var cuts: [Cut] = []
-  /// What each power loss took, as clauses that name files.
+  /// Each power loss, with phrases that say what it took from which files.
   package private(set) var powerLosses: [(moment: Moment, items: [String])] = []
   /// Whether a program has mapped a file writable, so that some writes are noticed late.
   package var hasMappings: Bool = false
-  /// The files that follow a wipe get the inode numbers of those before, so this is added to them.
+  /// An offset that is added to inode numbers.
+  ///
+  /// It grows at each wipe, since new files then reuse the numbers of old ones.
   private var generation: Int = 0
-  /// Sequences begin anew after a wipe.
+  /// How many operations precede the last wipe; their sequence numbers are void, since counting restarts at a wipe.
   private var operationsBeforeWipe: Int = 0
   private weak var capture: RunCapture?
-  /// The places of the writes whose fate is open, by file.
+  /// For each file, the indices in `writes` of those that are neither durable nor lost yet.
   private var unsynced: [Int: [Int]] = [:]
 
   init(in capture: RunCapture) { self.capture = capture }
 
-  /// `old` is what the file held there, as far as it reached.
+  /// Records a write; `old` holds the bytes that it replaces, and is shorter if the write extends the file.
   package func write(
     _ bytes: [UInt8], over old: [UInt8], at offset: Int, of file: (number: Int, name: String),
     sequence: Int
@@ -88,16 +93,16 @@ package final class CapturedDisk {
         sequence: sequence))
   }
 
-  /// Gives a fate to the unsynced writes of a file that a test of their sequence and range picks.
+  /// Sets the fate of those unsynced writes of a file that `isPicked` selects by their sequence number and range.
   package func settle(
     file: Int, as fate: (Moment) -> Write.Fate, where isPicked: (Int, Range<Int>) -> Bool
   ) {
     guard let moment = capture?.stamp(), var open = unsynced.removeValue(forKey: file) else {
       return
     }
-    open.removeAll { place in
-      guard isPicked(writes[place].sequence, writes[place].range) else { return false }
-      writes[place].fate = fate(moment)
+    open.removeAll { index in
+      guard isPicked(writes[index].sequence, writes[index].range) else { return false }
+      writes[index].fate = fate(moment)
       return true
     }
     unsynced[file] = open
@@ -108,13 +113,14 @@ package final class CapturedDisk {
     operations.append(Operation(kind: kind, name: name, moment: moment, sequence: sequence))
   }
 
-  /// Marks the changes that a power loss undoes, given the bytes that it takes from each sequence.
+  /// Marks the operations that a power loss undoes; `bytes` maps the sequence number of each to the bytes that it
+  /// loses.
   package func undo(_ bytes: [Int: Int]) {
     guard let first = bytes.keys.min(), let moment = capture?.stamp() else { return }
-    for place in operations.indices.dropFirst(operationsBeforeWipe).reversed() {
-      guard let sequence = operations[place].sequence else { continue }
+    for index in operations.indices.dropFirst(operationsBeforeWipe).reversed() {
+      guard let sequence = operations[index].sequence else { continue }
       guard sequence >= first else { return }
-      if let count = bytes[sequence] { operations[place].loss = (moment, count) }
+      if let count = bytes[sequence] { operations[index].loss = (moment, count) }
     }
   }
 

@@ -1,4 +1,4 @@
-/// Cuts the bytes of a flow into messages, and pairs them.
+/// Splits the bytes of a flow into messages, and pairs each reply with its request.
 extension CapturedFlow {
   package var messages: [CapturedMessage] {
     if let readable { return readable.messages }
@@ -18,7 +18,7 @@ extension CapturedFlow {
     return requests + replies
   }
 
-  /// The names that Kafka's brokers have given for the IDs of topics.
+  /// Collects the names that Kafka's brokers have given for the IDs of topics.
   static func topics(in flows: [CapturedFlow]) -> KafkaDecoder.Topics {
     var decoder: (any WireDecoder)? = nil
     var topics: KafkaDecoder.Topics { (decoder as? KafkaDecoder)?.topics ?? [:] }
@@ -53,18 +53,18 @@ extension CapturedFlow {
     var reads: ArraySlice<Stream.Mark> = streams[side].reads[...]
     return splitter.parts.map { range, sent, decoded in
       reads = reads.drop { $0.end <= range.lowerBound }
-      let text: String = secrets.masking(decoded.revision?() ?? decoded.text)
       let message: CapturedMessage = CapturedMessage(
-        Decoded(text, as: decoded.role, isError: decoded.isError, call: decoded.call),
+        decoded.finished(masking: secrets),
         bytes: splitter.bytes[range], of: self, isRequest: side == 0,
         times: (sent, reads.first { $0.end >= range.upperBound }?.moment))
       message.opened = reads.first?.moment
-      message.otherCalls = decoded.otherCalls
       return message
     }
   }
 
-  /// A reply answers the latest request of its call; the end of a stream replaces its beginning.
+  /// Pairs messages that have call IDs.
+  ///
+  /// A reply answers the latest request with its ID, and the last reply of a stream replaces earlier ones.
   private static func pairCalls(_ requests: [CapturedMessage], with replies: [CapturedMessage]) {
     var (rest, calls): (ArraySlice<CapturedMessage>, [Int?: CapturedMessage]) = (requests[...], [:])
     for reply in replies {
@@ -82,7 +82,9 @@ extension CapturedFlow {
     }
   }
 
-  /// A reply answers the oldest request that its server has begun to read and not answered.
+  /// Pairs messages without call IDs.
+  ///
+  /// A reply answers the oldest request that the server has begun to read and has not answered.
   private static func pair(
     _ requests: ArraySlice<CapturedMessage>, with replies: ArraySlice<CapturedMessage>
   ) {
@@ -101,13 +103,16 @@ extension CapturedFlow {
   }
 }
 
-/// Cuts all bytes of one direction into messages; what does not decode is opaque up to the end of its write.
+/// Splits the bytes of one direction into messages; bytes that do not decode become an opaque message up to the end of
+/// their write.
 private struct Splitter {
-  /// A failed attempt may read all that is left, so this keeps the cost linear.
+  /// After this many failures the decoder is no longer tried.
+  ///
+  /// A failed attempt may read all remaining bytes, so this keeps the cost linear.
   private static let mostFailures: Int = 16
 
   let bytes: [UInt8]
-  /// Those that have bytes left.
+  /// The writes whose bytes are not all part of a message yet.
   var writes: ArraySlice<CapturedFlow.Stream.Mark>
   var parts: [(range: Range<Int>, sent: Moment, decoded: Decoded)] = []
   var failures: Int = 0

@@ -1,13 +1,14 @@
-/// A TCP connection between two nodes as their programs saw it, or the datagrams from one port to another.
+/// The bytes of a TCP connection between two nodes as their programs saw them, or the datagrams from one port to
+/// another.
 ///
-/// Bytes are taken where a program writes and reads them, so segmentation and retransmission leave no trace,
-/// and what a partition holds back counts as sent and not received.
+/// Bytes are recorded when a program writes and reads them, so segmentation and retransmission leave no trace, and what
+/// a partition holds back counts as sent and not received.
 package final class CapturedFlow {
   package struct Key: Hashable {
     package let client: Int
     package let server: Int
     package let ports: [UInt16]
-    /// Tells connections between the same ports apart; nil for datagrams.
+    /// A number that tells successive connections between the same ports apart; nil for datagrams.
     package let token: UInt32?
 
     package init(
@@ -18,9 +19,9 @@ package final class CapturedFlow {
     }
   }
 
-  /// One direction.
+  /// The bytes of one direction of a connection, with the moments at which they were written and read.
   struct Stream {
-    /// Where the bytes of some call end, and when that was made.
+    /// The offset in the stream at which one write or read ended, and the moment of that call.
     typealias Mark = (end: Int, moment: Moment)
 
     var bytes: [UInt8] = []
@@ -28,15 +29,18 @@ package final class CapturedFlow {
     var reads: [Mark] = []
   }
 
+  /// How many of the latest datagrams are searched for one that arrives, which keeps the cost of an arrival constant.
+  private static let searchedDatagrams: Int = 1_024
+
   package let key: Key
-  /// Its place among the flows of its run.
+  /// The flow's index in `RunCapture.flows`.
   package let number: Int
   package internal(set) var history: FlowHistory
   private(set) weak var capture: RunCapture?
-  /// That of the client, and that of the server.
+  /// The stream that the client writes, followed by the stream that the server writes.
   var streams: [Stream] = [Stream(), Stream()]
   private(set) var datagrams: [(bytes: [UInt8], sent: Moment, received: Moment?)] = []
-  /// The connection on which a TLS terminator relays this one.
+  /// The plain-text connection over which Orrery's TLS terminator relays this one to a mock; nil if there is none.
   private var relayed: CapturedFlow?
 
   init(_ key: Key, number: Int, in capture: RunCapture) {
@@ -72,26 +76,31 @@ package final class CapturedFlow {
     if let moment = capture?.stamp(keeping: bytes.count) { datagrams.append((bytes, moment, nil)) }
   }
 
-  /// Of equal datagrams the latest is taken to have arrived, since earlier ones may be lost.
+  /// Records the arrival of a datagram.
+  ///
+  /// Among equal datagrams the latest is taken to have arrived, since earlier ones may be lost.
   package func receive(datagram bytes: [UInt8]) {
-    let place: Int? = datagrams.suffix(1_024).lastIndex { $0.received == nil && $0.bytes == bytes }
-    if let place { datagrams[place].received = capture?.stamp() }
+    let index: Int? = datagrams.suffix(Self.searchedDatagrams).lastIndex {
+      $0.received == nil && $0.bytes == bytes
+    }
+    if let index { datagrams[index].received = capture?.stamp() }
   }
 
-  /// The flow for the connection on which a TLS terminator relays this one, whose messages it then supplies.
+  /// Returns the flow that records the plain text which a TLS terminator relays for this connection; this flow's
+  /// messages are then decoded from that text.
   package func plaintext(in capture: RunCapture) -> CapturedFlow {
     let flow: CapturedFlow = relayed ?? CapturedFlow(key, number: number, in: capture)
     relayed = flow
     return flow
   }
 
-  /// The same flow with the plain text of its TLS; nil if it has none, or that is not known.
+  /// A copy of this flow with plain text in place of TLS records; nil if it has no TLS, or the plain text is unknown.
   var readable: CapturedFlow? {
     guard let relayed, let capture else { return decrypted }
     return endToEnd(relayed, in: capture)
   }
 
-  /// A relayed flow with the client's writes and reads in place of the terminator's.
+  /// Combines the plain text that a TLS terminator relayed with the moments at which the real client wrote and read it.
   private func endToEnd(_ relayed: CapturedFlow, in capture: RunCapture) -> CapturedFlow {
     let whole: CapturedFlow = CapturedFlow(key, number: number, in: capture)
     whole.streams = relayed.streams

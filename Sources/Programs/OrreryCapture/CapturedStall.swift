@@ -1,20 +1,23 @@
-/// A time for which Orrery has kept a thread from running.
+/// A period in which Orrery deliberately kept a thread from running, to provoke a race.
 package struct CapturedStall: Sendable {
-  /// Its node, site, thread and hit, which name it in other runs of the seed too.
+  /// A hash of the node, the preemption site, the thread and the count of hits, which identifies the stall in other
+  /// runs of the seed too.
   package let key: UInt64
   package let node: Int
   package let moment: Moment
-  /// In nanoseconds.
-  package let length: Int64
-  /// Such as `thread 2` or `goroutine 7`.
+  /// How long the thread was kept from running.
+  package let length: NanosecondCount
+  /// The name of the stalled thread, such as `thread 2` or `goroutine 7`.
   package let actor: String
-  /// Such as "in `deposit` (bank.c:14)"; it reads the program's file.
+  /// Returns where the thread was stalled, such as "in `deposit` (bank.c:14)".
+  ///
+  /// It is a closure because finding that means reading the program's executable.
   package let place: @Sendable () -> String
-  /// The first functions that others ran meanwhile.
+  /// The first functions that other threads ran during the stall.
   package var rivals: [(actor: String, function: String)] = []
 
   package init(
-    _ key: UInt64, of actor: String, on node: Int, at moment: Moment, for length: Int64,
+    _ key: UInt64, of actor: String, on node: Int, at moment: Moment, for length: NanosecondCount,
     place: @escaping @Sendable () -> String
   ) {
     (self.key, self.actor, self.node) = (key, actor, node)

@@ -1,10 +1,10 @@
-/// Something that a fault has done on a node.
+/// One effect that a fault has had on a node, such as a failed call.
 package struct CapturedStrike {
-  /// The name of the evidence for its kind of fault; nil for what follows from an earlier strike.
+  /// The name of the counter that proves faults of this kind to have hit; nil for a consequence of an earlier effect.
   package let effect: String?
   package let node: Int
   package let moment: Moment
-  /// A sentence without its full stop.
+  /// What happened, as a sentence without its full stop.
   package let text: String?
 
   package init(_ effect: String?, on node: Int, at moment: Moment, text: String?) {
@@ -12,12 +12,13 @@ package struct CapturedStrike {
   }
 }
 
-/// What the threads of a node waited for at one moment.
+/// A survey of what the threads of a node were waiting for at one moment.
 package struct CapturedWaits {
-  /// `flow` is the connection that the call names, if it names one.
+  /// The system call in which a thread is blocked; `flow` is the number of the connection that the call waits on, if
+  /// any.
   package typealias Wait = (call: String, flow: Int?, hasTimeout: Bool)
-  /// An open connection, and the nanoseconds until TCP gives up on a silent peer; nil if it never does.
-  package typealias Connection = (flow: Int, patience: Int64?)
+  /// An open connection; `patience` is the time until TCP gives up on a silent peer, or nil if it never does.
+  package typealias Connection = (flow: Int, patience: NanosecondCount?)
 
   package let node: Int
   package let moment: Moment
@@ -27,22 +28,24 @@ package struct CapturedWaits {
   package init(of node: Int, at moment: Moment) { (self.node, self.moment) = (node, moment) }
 }
 
-/// What became of a connection, apart from its bytes.
+/// When a connection opened and ended, and which faults hit it.
 package struct FlowHistory {
-  /// `age` is how long the fault had been waiting for its chance, in nanoseconds.
-  package typealias Strike = (effect: String, moment: Moment, age: Int64, text: String)
+  /// A fault's effect on the connection; `age` is how long the fault had been active before it hit.
+  package typealias Strike = (effect: String, moment: Moment, age: NanosecondCount, text: String)
 
   package let opened: Moment
   package internal(set) var strikes: [Strike] = []
-  /// When the client's program closed it, or its kernel ended it with an `errno`.
+  /// When the client's program closed the connection or its kernel ended it, with the `errno` in the latter case.
   package internal(set) var end: (moment: Moment, error: Int32)?
-  /// When a call of that program returned the error, which an idle connection keeps for long.
+  /// When a call of the client's program first returned that error; on an idle connection this can be much later.
   package internal(set) var reported: Moment?
 }
 
 extension CapturedFlow {
-  /// Behind a TLS terminator it counts for the client's connection, which has the same number.
-  package func noteStrike(_ effect: String, after age: Int64, text: String) {
+  /// Records a fault's effect on this connection.
+  ///
+  /// An effect behind a TLS terminator is recorded for the client's own connection.
+  package func noteStrike(_ effect: String, after age: NanosecondCount, text: String) {
     guard let capture else { return }
     capture.flows[number].history.strikes.append((effect, capture.stamp(), age, text))
   }

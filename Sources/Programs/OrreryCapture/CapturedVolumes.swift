@@ -1,16 +1,16 @@
-/// The shared volumes of a run, and what NFS has done there that no program was told.
+/// The shared volumes of a run, with their file locks and the effects of NFS that no program was told about.
 package struct CapturedVolumes {
   package enum Kind: Equatable, Sendable {
     case lock
-    /// Its lease has expired, and another node has asked for the lock.
+    /// A node has lost a lock, because its lease had expired when another node asked for that lock.
     case lostLock
-    /// Its cache says that a name is missing which exists, or gives an older version of a file.
+    /// A node's cache has said that an existing name is missing, or has given an older version of a file.
     case staleName, staleFile
   }
 
   package typealias Event = (kind: Kind, node: Int, file: String, moment: Moment)
 
-  /// The paths by which the captured disks name them.
+  /// The paths of the volumes, as the file names in `CapturedDisk` spell them.
   package var paths: Set<String> = []
   package fileprivate(set) var events: [Event] = []
 

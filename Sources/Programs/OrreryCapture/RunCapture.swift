@@ -1,13 +1,18 @@
-/// When something happened in a run of real servers.
+/// A time or a duration in simulated nanoseconds.
+///
+/// This module depends on no other, and so cannot use `Nanoseconds`.
+package typealias NanosecondCount = Int64
+
+/// The point in a run of real servers at which something happened; moments are ordered as things happened.
 package struct Moment: Comparable, Sendable {
-  /// The number of the world's event; zero while the cluster boots.
+  /// The number of the simulation's event during which it happened; zero while the cluster boots.
   package let event: Int
-  /// Nanoseconds since the boot ended; during the boot, since it began.
-  package let time: Int64
-  /// Orders all that a capture holds, also within one event.
+  /// The time since the boot ended; for a moment during the boot, the time since the boot began.
+  package let time: NanosecondCount
+  /// A counter that orders everything in a capture, also within one event.
   package let serial: Int
 
-  package init(event: Int, time: Int64, serial: Int) {
+  package init(event: Int, time: NanosecondCount, serial: Int) {
     (self.event, self.time, self.serial) = (event, time, serial)
   }
 
@@ -16,20 +21,21 @@ package struct Moment: Comparable, Sendable {
   }
 }
 
-/// What the programs of one run sent, wrote and logged; nodes are known by their dense index.
+/// A record of what the programs of one run sent, wrote and logged; nodes are identified by their dense index.
 ///
-/// The run only adds to it and never reads it, so a captured run has the digest of any other.
-/// One thread fills it, and it is read once that has finished.
+/// The run only adds to the record and never reads it, so capturing does not change the run. One thread fills the
+/// record, and others read it after the run has finished.
 package final class RunCapture: @unchecked Sendable {
+  /// One line that a program has logged.
   package struct Line: Sendable {
     package let node: Int
     package let moment: Moment
     package let text: String
-    /// Whether its level is that of an error, or worse.
+    /// Whether the line's log level is error or worse.
     package let isError: Bool
-    /// Whether it is a warning by its level, or has the words of a complaint; never an error too.
+    /// Whether the line is a warning by its level, or contains words that report trouble; false for an error.
     package let isComplaint: Bool
-    /// Whether it is a line of a stack trace other than the error's message; then it is neither.
+    /// Whether the line is a frame of a stack trace; such a line is neither an error nor a complaint.
     package let isFrame: Bool
   }
 
@@ -37,52 +43,63 @@ package final class RunCapture: @unchecked Sendable {
     case starting, ready, down
   }
 
-  /// What each entry counts against the limit, beside its bytes.
+  /// The bytes that each entry counts against the size limit beside its data, so that many tiny entries are limited
+  /// too.
   private static let overhead: Int = 64
+  /// How many bytes of traffic and writes a capture keeps, which bounds the memory for telling the story of a long run.
+  package static let defaultLimit: Int = 256 << 20
 
   package private(set) var flows: [CapturedFlow] = []
   package private(set) var disks: [CapturedDisk] = []
   package private(set) var lines: [Line] = []
   package private(set) var states: [(node: Int, moment: Moment, state: NodeState)] = []
-  /// From when on no traffic and no write was kept, because they had reached the limit.
+  /// The moment at which the size limit was reached, after which no traffic and no writes were kept.
   package private(set) var overflow: Moment?
-  /// How long the boot took.
-  private var bootTime: Int64 = 0
+  /// How long the boot of the cluster took.
+  private var bootTime: NanosecondCount = 0
   package var strikes: [CapturedStrike] = []
   package var volumes: CapturedVolumes = CapturedVolumes()
   package var stalls: [CapturedStall] = []
   package var waits: [CapturedWaits] = []
-  /// The drivers that were judged to hang, each with the time of the operation that it never answered.
-  package var hangs: [(node: Int, since: Int64)] = []
+  /// The drivers that were judged to hang, each with the start of the operation that it never answered.
+  package var hangs: [(node: Int, since: NanosecondCount)] = []
   package var secrets: Secrets = Secrets()
   package var tls: TLSTraffic = TLSTraffic()
-  /// One decryption serves all flows.
+  /// The decrypted TLS records of each flow, by the flow's number; all flows are decrypted together on first use.
   private(set) lazy var plainRecords: [Int: [TLSTraffic.Record]] = tls.records(of: flows)
   package var failedTests: [FailedTestRecord] = []
-  private var present: (event: Int, time: Int64) = (0, 0)
-  /// Set while the cluster boots, which takes one event of the world.
-  package var timeOfBoot: Int64?
+  private var present: (event: Int, time: NanosecondCount) = (0, 0)
+  /// The time since the boot began, or nil once it is over.
+  ///
+  /// The boot needs its own clock, since the whole of it is one event of the simulation.
+  package var timeOfBoot: NanosecondCount?
   private var serial: Int = 0
+  /// How many more bytes fit within the size limit.
   private var room: Int
-  private var places: [CapturedFlow.Key: Int] = [:]
+  private var flowIndices: [CapturedFlow.Key: Int] = [:]
   private var lastStates: [Int: NodeState] = [:]
 
-  package init(limit: Int = 256 << 20) { room = limit }
+  package init(limit: Int = RunCapture.defaultLimit) { room = limit }
 
-  package func begin(event: Int, at time: Int64) { present = (event, time) }
+  package func begin(event: Int, at time: NanosecondCount) { present = (event, time) }
 
-  package func endBoot(after duration: Int64) { (bootTime, timeOfBoot) = (duration, nil) }
+  package func endBoot(after duration: NanosecondCount) { (bootTime, timeOfBoot) = (duration, nil) }
 
-  /// Nanoseconds since the boot ended, which are negative during it.
-  package func time(of moment: Moment) -> Int64 { moment.time - (moment.event == 0 ? bootTime : 0) }
+  /// The time of a moment since the boot ended; it is negative for a moment during the boot.
+  package func time(of moment: Moment) -> NanosecondCount {
+    moment.time - (moment.event == 0 ? bootTime : 0)
+  }
 
+  /// Returns the present moment, with a new serial number.
   package func stamp() -> Moment {
     serial += 1
     return timeOfBoot.map { Moment(event: 0, time: $0, serial: serial) }
       ?? Moment(event: present.event, time: present.time, serial: serial)
   }
 
-  /// The present, if there is room for so many bytes; after one refusal there is none, so no stream has a gap.
+  /// Reserves room for `count` bytes and returns the present moment; nil if the size limit is reached.
+  ///
+  /// After one refusal every later call is refused too, so that no stream has a gap.
   func stamp(keeping count: Int) -> Moment? {
     guard overflow == nil else { return nil }
     room -= count + Self.overhead
@@ -105,10 +122,10 @@ package final class RunCapture: @unchecked Sendable {
     }
   }
 
-  /// Both ends of a connection get the same flow.
+  /// Returns the flow for a key, and creates it on first use, so that both ends of a connection share one flow.
   package func flow(_ key: CapturedFlow.Key) -> CapturedFlow {
-    if let place = places[key] { return flows[place] }
-    places[key] = flows.count
+    if let index = flowIndices[key] { return flows[index] }
+    flowIndices[key] = flows.count
     flows.append(CapturedFlow(key, number: flows.count, in: self))
     return flows[flows.count - 1]
   }
@@ -118,7 +135,8 @@ package final class RunCapture: @unchecked Sendable {
     return disks[node]
   }
 
-  /// Kafka names a topic on one connection, and uses its ID on others.
+  /// The names of Kafka's topics by their IDs, from all flows: a broker names a topic on one connection, and others use
+  /// only its ID.
   private(set) lazy var topics: KafkaDecoder.Topics = CapturedFlow.topics(in: flows)
 
   /// All requests and replies, decoded, in the order in which they were sent.

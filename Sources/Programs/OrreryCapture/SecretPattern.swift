@@ -2,8 +2,16 @@
 ///
 /// Encoders disagree on which characters they escape, so each character may have any of its spellings.
 struct SecretPattern: Hashable, Sendable {
-  /// Test runners shorten long values; so many characters beside their `...` count as part of a secret.
+  /// Test runners shorten long values with `...`; at least this many characters of a secret beside such dots are masked
+  /// too.
+  ///
+  /// Fewer would match by chance.
   private static let shortestPart: Int = 6
+  /// A secret of only lowercase letters or only digits counts as a word up to this length, since such short ones also
+  /// occur by chance within other names.
+  private static let longestWord: Int = 8
+  /// A shorter secret is not sought in Base64, since so few digits would match unrelated data.
+  private static let shortestEncoded: Int = 6
   private static let ellipsis: [UInt8] = Array("...".utf8)
   private static let asciiSpellings: [[[UInt8]]] = (UInt8(0)..<128).map {
     spellings(of: Unicode.Scalar($0))
@@ -14,16 +22,18 @@ struct SecretPattern: Hashable, Sendable {
     "'": ["&apos;", "\\&apos;", "&#039;", "''", #"'\''"#, #"'"'"'"#],
   ]
 
-  /// Whether it is a short word or number, which matches only outside of longer names.
+  /// Whether the secret is a short word or number, which is matched only where it is not part of a longer name.
   let isWord: Bool
-  /// Its first few letters and digits, which rule out most places at once.
+  /// The secret's first few letters and digits, which no encoding changes, and so rule out most offsets at once.
   private let head: [UInt8]
-  /// The spellings of each character.
+  /// For each character of the secret, the byte sequences that may stand for it.
   private let characters: [[[UInt8]]]
 
   init(_ text: String) {
     let bytes: [UInt8] = Array(text.utf8)
-    isWord = bytes.count <= 8 && (bytes.allSatisfy(\.isLowercase) || bytes.allSatisfy(\.isDigit))
+    isWord =
+      bytes.count <= Self.longestWord
+      && (bytes.allSatisfy(\.isLowercase) || bytes.allSatisfy(\.isDigit))
     head = Array(bytes.prefix(Self.shortestPart).prefix(while: \.isAlphanumeric))
     characters = text.unicodeScalars.map {
       $0.isASCII ? Self.asciiSpellings[Int($0.value)] : Self.spellings(of: $0)
@@ -32,11 +42,11 @@ struct SecretPattern: Hashable, Sendable {
 
   var firstBytes: [UInt8] { Set(characters[0].map { $0[0] }).sorted() }
 
-  static func isEllipsis(at place: Int, in bytes: [UInt8]) -> Bool {
-    bytes.has(ellipsis, at: place)
+  static func isEllipsis(at offset: Int, in bytes: [UInt8]) -> Bool {
+    bytes.has(ellipsis, at: offset)
   }
 
-  /// The end of the longest match that begins at a place.
+  /// The end of the longest match that begins at `start`; nil if the secret does not begin there.
   func end(ofMatchAt start: Int, in bytes: [UInt8]) -> Int? {
     guard bytes.has(head, at: start), let end = match(characters[...], at: start, in: bytes) else {
       return nil
@@ -44,7 +54,7 @@ struct SecretPattern: Hashable, Sendable {
     return isWord && Self.isInName(start..<end, of: bytes) ? nil : end
   }
 
-  /// The same for a secret whose beginning has been cut off.
+  /// The end of the longest match at `start` of a secret whose beginning has been cut off; nil if there is none.
   func end(ofTailAt start: Int, in bytes: [UInt8]) -> Int? {
     guard !isWord else { return nil }
     return characters.indices.dropLast(Self.shortestPart - 1).compactMap {
@@ -102,17 +112,19 @@ struct SecretPattern: Hashable, Sendable {
     return Set(all).sorted().map { Array($0.utf8) }
   }
 
-  /// The Base64 digits that a secret alone decides, for each of its three alignments in a longer text.
+  /// The texts by which a secret shows within longer Base64 data, one for each of its three possible alignments.
+  ///
+  /// Each has only the digits that do not depend on the bytes around the secret.
   static func base64Forms(of bytes: [UInt8]) -> [String] {
-    guard bytes.count >= 6 else { return [] }
+    guard bytes.count >= shortestEncoded else { return [] }
     let digits: [UInt8] = Array(
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
     let padded: [Int] = bytes.map { Int($0) } + [0]
     return [0, 2, 4].map { (first: Int) -> String in
       var text: [UInt8] = []
       for bit in stride(from: first, through: 8 * bytes.count - 6, by: 6) {
-        let (place, offset): (Int, Int) = (bit / 8, bit % 8)
-        let pair: Int = padded[place] * 256 + padded[place + 1]
+        let (index, offset): (Int, Int) = (bit / 8, bit % 8)
+        let pair: Int = padded[index] * 256 + padded[index + 1]
         text.append(digits[(pair >> (10 - offset)) & 63])
       }
       return String(decoding: text, as: UTF8.self)

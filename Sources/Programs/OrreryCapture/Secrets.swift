@@ -1,7 +1,8 @@
 /// The values from a user's `.env` files, secret files and shell that no output may show.
 package struct Secrets: Hashable, Sendable {
+  /// One pattern for each secret, without the Base64 forms.
   private let plain: [SecretPattern]
-  /// With the Base64 forms, indexed by the first byte of a match.
+  /// All patterns, including the Base64 forms, indexed by the first byte that they can match.
   private var patterns: [[SecretPattern]] = []
   private var masksWords: Bool = true
 
@@ -18,33 +19,36 @@ package struct Secrets: Hashable, Sendable {
 
   package var isEmpty: Bool { plain.isEmpty }
 
-  /// Without secrets such as `test` or `1234`, which also occur in Orrery's own sentences and in data formats.
+  /// A copy that does not mask short words such as `test` or `1234`, which also occur in Orrery's own sentences and in
+  /// data formats.
   package var withoutWords: Secrets {
     var rest: Secrets = self
     rest.masksWords = false
     return rest
   }
 
-  /// Each secret becomes as many asterisks, so lengths, offsets and line numbers stay true.
+  /// Replaces each byte of a secret with an asterisk, except newlines, so that lengths, offsets and line numbers stay
+  /// true.
   package func masking(_ bytes: [UInt8]) -> [UInt8] {
     guard !isEmpty else { return bytes }
+    let dot: UInt8 = UInt8(ascii: ".")
     var found: [Range<Int>] = []
-    var place: Int = 0
-    while place < bytes.count {
-      defer { place += 1 }
-      if place >= 3, bytes[place - 1] == 46, bytes[place] != 46,
-        SecretPattern.isEllipsis(at: place - 3, in: bytes)
+    var offset: Int = 0
+    while offset < bytes.count {
+      defer { offset += 1 }
+      if offset >= 3, bytes[offset - 1] == dot, bytes[offset] != dot,
+        SecretPattern.isEllipsis(at: offset - 3, in: bytes)
       {
-        found += plain.compactMap { $0.end(ofTailAt: place, in: bytes) }.map { place..<$0 }
+        found += plain.compactMap { $0.end(ofTailAt: offset, in: bytes) }.map { offset..<$0 }
       }
-      guard !patterns[Int(bytes[place])].isEmpty else { continue }
-      for pattern in patterns[Int(bytes[place])] where masksWords || !pattern.isWord {
-        if let end = pattern.end(ofMatchAt: place, in: bytes) { found.append(place..<end) }
+      guard !patterns[Int(bytes[offset])].isEmpty else { continue }
+      for pattern in patterns[Int(bytes[offset])] where masksWords || !pattern.isWord {
+        if let end = pattern.end(ofMatchAt: offset, in: bytes) { found.append(offset..<end) }
       }
     }
     var masked: [UInt8] = bytes
-    for place in found.joined() where bytes[place] != UInt8(ascii: "\n") {
-      masked[place] = UInt8(ascii: "*")
+    for offset in found.joined() where bytes[offset] != UInt8(ascii: "\n") {
+      masked[offset] = UInt8(ascii: "*")
     }
     return masked
   }

@@ -1,30 +1,37 @@
-/// The keys that the programs of a run have logged, and the plain text that they open.
+/// The TLS keys that the programs of a run have logged, and the means to decrypt captured flows with them.
 package struct TLSTraffic {
-  /// Some bytes of one direction of a flow, as its program gave them to TLS.
+  /// The plain text of one TLS record in one direction of a flow.
   package struct Record {
-    /// The place of its flow among those that were handed over, and its direction.
-    let place: (flow: Int, side: Int)
-    /// Where it lies in the encrypted stream.
+    /// The index of the record's flow among the inputs of `decrypt`, and its direction: 0 from the client, 1 from the
+    /// server.
+    let origin: (flow: Int, side: Int)
+    /// Where the record lies in the encrypted stream.
     let range: Range<Int>
     let bytes: [UInt8]
 
     package init(flow: Int, side: Int, range: Range<Int>, bytes: [UInt8]) {
-      (place, self.range, self.bytes) = ((flow, side), range, bytes)
+      (origin, self.range, self.bytes) = ((flow, side), range, bytes)
     }
 
-    /// One that no key opens is passed on as it is.
+    /// Whether no key decrypted the record, so that `bytes` are still the encrypted ones.
     var isSealed: Bool { range.lowerBound > 0 && bytes.count == range.count }
   }
 
-  /// A flow with the place of its ClientHello, and the bytes of both directions.
+  /// A flow to decrypt: the offset of its ClientHello, and the bytes of both directions.
   package typealias Input = (hello: Int, streams: [[UInt8]])
 
-  /// Lines of a key log: a label, the random of a ClientHello, and a secret.
+  /// Where a ClientHello may begin in a connection: at the start, after one or two of PostgreSQL's requests for
+  /// encryption, which have 8 bytes each, or after MySQL's request, which has 36.
+  fileprivate static let helloOffsets: [Int] = [0, 8, 16, 36]
+  /// Where the client's random value lies in the record of a ClientHello; a key log names a session by that value.
+  fileprivate static let clientRandom: Range<Int> = 11..<43
+
+  /// The lines of the key log, each with a label, the random value of a ClientHello, and a secret.
   private var lines: Set<String> = []
-  /// Given the key log, returns the records of each flow that it opens, in order.
+  /// Takes the key log and some flows, and returns in order the records of each flow that the log has keys for.
   package var decrypt: (([String], [Input]) -> [Record])?
 
-  /// Takes the lines of a key log from a file that may hold anything.
+  /// Adds the well-formed lines of a key log; a program wrote the file, so it may hold anything else too.
   package mutating func add(keyLog bytes: [UInt8]) {
     for line in bytes.split(whereSeparator: { $0 == 10 || $0 == 13 }) {
       let fields: [ArraySlice<UInt8>] = line.split(separator: 32)
@@ -38,16 +45,17 @@ package struct TLSTraffic {
     }
   }
 
-  /// By the numbers of the flows.
+  /// Decrypts all flows that have keys, and returns their records by the number of the flow.
   func records(of flows: [CapturedFlow]) -> [Int: [Record]] {
     guard !lines.isEmpty else { return [:] }
     let chosen: [CapturedFlow] = flows.filter { $0.hello != nil }
     guard !chosen.isEmpty, let decrypt else { return [:] }
     let inputs: [Input] = chosen.map { ($0.hello ?? 0, $0.streams.map(\.bytes)) }
-    return Dictionary(grouping: decrypt(lines.sorted(), inputs)) { chosen[$0.place.flow].number }
+    return Dictionary(grouping: decrypt(lines.sorted(), inputs)) { chosen[$0.origin.flow].number }
   }
 
-  /// The key log without what would open a secret, or traffic that could not be searched for one.
+  /// The lines of the key log that may be exported: none that would decrypt a user's secret, or traffic that could not
+  /// be searched for secrets.
   package static func publishableKeys(of capture: RunCapture) -> [String] {
     let all: [String] = capture.tls.lines.sorted()
     guard !capture.secrets.isEmpty else { return all }
@@ -59,10 +67,11 @@ package struct TLSTraffic {
         capture.plainRecords[flow.number]?.contains(where: \.isSealed) == false,
         plain.streams.allSatisfy({ secrets.masking($0.bytes) == $0.bytes })
       else { continue }
-      let random: ArraySlice<UInt8> = flow.streams[0].bytes[hello + 11..<hello + 43]
+      let random: ArraySlice<UInt8> = flow.streams[0].bytes[
+        hello + clientRandom.lowerBound..<hello + clientRandom.upperBound]
       harmless.insert(random.map { String(256 + Int($0), radix: 16).dropFirst() }.joined())
     }
-    let field = { (line: String, place: Int) in line.split(separator: " ")[place].lowercased() }
+    let field = { (line: String, index: Int) in line.split(separator: " ")[index].lowercased() }
     // A resumed session of TLS 1.2 has the master secret of another connection.
     let withheld: Set<String> = Set(
       all.filter { !harmless.contains(field($0, 1)) }.map { field($0, 2) })
@@ -71,15 +80,19 @@ package struct TLSTraffic {
 }
 
 extension CapturedFlow {
-  /// Where its ClientHello begins: first, after one or two requests of PostgreSQL, or after that of MySQL.
+  /// The offset of the ClientHello in the client's stream; nil if the connection has no TLS.
   fileprivate var hello: Int? {
     let bytes: [UInt8] = streams[0].bytes
-    return [0, 8, 16, 36].first {
-      bytes.count > $0 + 43 && bytes[$0] == 22 && bytes[$0 + 1] == 3 && bytes[$0 + 5] == 1
+    // A handshake record has the type 22 and a version 3.x, and a ClientHello within it has the type 1.
+    return TLSTraffic.helloOffsets.first {
+      bytes.count > $0 + TLSTraffic.clientRandom.upperBound && bytes[$0] == 22 && bytes[$0 + 1] == 3
+        && bytes[$0 + 5] == 1
     }
   }
 
-  /// The flow of its application data; a record is sent with its first byte, and read with its last.
+  /// A copy of this flow that holds its decrypted data; nil without keys.
+  ///
+  /// A record counts as sent when its first byte was written, and as received when its last byte was read.
   var decrypted: CapturedFlow? {
     guard let capture, capture.flows[number] === self, let records = capture.plainRecords[number]
     else { return nil }
@@ -88,7 +101,7 @@ extension CapturedFlow {
     for side in 0...1 {
       var plain: Stream = Stream()
       var (writes, reads) = (streams[side].writes[...], streams[side].reads[...])
-      for record in records where record.place.side == side && !record.bytes.isEmpty {
+      for record in records where record.origin.side == side && !record.bytes.isEmpty {
         plain.bytes += record.bytes
         writes = writes.drop { $0.end <= record.range.lowerBound }
         reads = reads.drop { $0.end < record.range.upperBound }

@@ -1,12 +1,21 @@
-/// AMQP 0-9-1: a method with its content is one message, and a publisher confirm is a reply.
+/// Decodes AMQP 0-9-1.
+///
+/// A method with its content is one message, and a publisher confirm is the reply to its publish.
 struct AMQPDecoder: WireDecoder {
   private static let preface: [UInt8] = Array("AMQP".utf8) + [0, 0, 9, 1]
-  private static let (method, header, body, heartbeat): (Int, Int, Int, Int) = (1, 2, 3, 8)
+  // The types of frame.
+  private static let method: Int = 1
+  private static let header: Int = 2
+  private static let body: Int = 3
+  private static let heartbeat: Int = 8
+  /// The lowest reply code that is an error; 200 is a normal close.
+  private static let firstErrorCode: Int = 300
   private static let frameEnd: Int = 0xce
 
   private var channels: [Int: AMQPChannel] = [:]
 
-  /// Whether some bytes begin with the preface, or with that of 0-9, which some clients of 0-9-1 send.
+  /// Whether some bytes begin with the protocol header of AMQP 0-9-1, or with that of 0-9, which some clients of 0-9-1
+  /// send.
   static func begins(_ bytes: ArraySlice<UInt8>) -> Bool {
     bytes.starts(with: preface) || bytes.starts(with: preface.prefix(4) + [1, 1, 0, 9])
   }
@@ -55,17 +64,19 @@ struct AMQPDecoder: WireDecoder {
       isRequest
       ? (self[channel].call(madeBy: method), 0..<0) : self[channel].calls(answeredBy: method)
     guard !method.isLogin else {
-      return Decoded(text, as: .handshake, call: call ?? Decoded.noCall)
+      return Decoded(text, as: .handshake, call: call ?? Decoded.noCall, operation: method.name)
     }
     let isError: Bool =
-      method.closes && method.number >= 300 || ["basic.nack", "basic.return"].contains(method.name)
+      method.closes && method.number >= Self.firstErrorCode
+      || ["basic.nack", "basic.return"].contains(method.name)
     var decoded: Decoded = Decoded(
-      text, as: call == nil ? .oneWay : .ordinary, isError: isError, call: call)
+      text, as: call == nil ? .oneWay : .ordinary, isError: isError, call: call,
+      operation: method.name, key: method.address)
     decoded.otherCalls = others
     return decoded
   }
 
-  /// Takes the next frame only if it has this type and channel.
+  /// Takes the next frame and returns its payload, but only if it has this type and channel.
   private static func take(_ type: Int, on channel: Int, from cursor: inout ByteCursor)
     -> ByteCursor?
   {
@@ -77,6 +88,7 @@ struct AMQPDecoder: WireDecoder {
     return ByteCursor(frame)
   }
 
+  /// Whether a content header has the delivery mode 2, which asks the broker to store the message on disk.
   private static func isPersistent(_ header: ByteCursor) -> Bool {
     var cursor: ByteCursor = header
     guard cursor.take(12) != nil, let present = cursor.bigEndian(2) else { return false }
@@ -88,17 +100,18 @@ struct AMQPDecoder: WireDecoder {
   }
 }
 
-/// Numbers the calls of one channel, which have no IDs: methods are answered in order, and confirms count publishes.
+/// Invents call IDs for one channel, since AMQP has none: methods are answered in order, and a confirm names a publish
+/// by its count.
 private struct AMQPChannel {
   let number: Int
   var asked: Int = 0
   var answered: Int = 0
   var hasConfirms: Bool = false
   var published: Int = 0
-  /// Up to here all publishes have their answers, so no confirm visits them again.
+  /// The count of publishes up to which all have their answers, so that a cumulative confirm need not visit them again.
   var settled: Int = 0
 
-  /// The calls of publishes lie above it, and those of other methods below.
+  /// The base of this channel's call IDs; the IDs of publishes count up from it, and those of other methods count down.
   private var origin: Int { number << 40 }
 
   mutating func ask() -> Int {

@@ -1,12 +1,13 @@
-/// Reads bytes that anybody may have sent: whatever is not there is nil.
+/// Reads fields from untrusted bytes; a read returns nil if the bytes are too few, and never traps.
 struct ByteCursor {
+  /// How many bytes are searched for the end of a line, so that data without newlines is not scanned again and again.
   private static let longestLine: Int = 65_536
 
   private(set) var rest: ArraySlice<UInt8>
 
   init(_ bytes: ArraySlice<UInt8>) { rest = bytes }
 
-  /// The next byte as a character, which stays.
+  /// The next byte as a character, without consuming it.
   var letter: Character? { rest.first.map { Character(Unicode.Scalar($0)) } }
 
   mutating func take(_ count: Int) -> ArraySlice<UInt8>? {
@@ -15,12 +16,14 @@ struct ByteCursor {
     return rest.prefix(count)
   }
 
-  /// The bytes after a big-endian length of so many bytes.
+  /// Reads a big-endian length of `count` bytes, and then takes as many bytes as that length says.
   mutating func take(sizedBy count: Int) -> ArraySlice<UInt8>? {
     bigEndian(count).flatMap { take($0) }
   }
 
-  /// Takes what there is of a last frame; as opaque bytes, a login would show its password.
+  /// Consumes the remains of a frame that was not sent in full, and returns a message that gives only their size.
+  ///
+  /// Shown as opaque bytes, a partial login would reveal its password.
   mutating func cutShort(of size: Int) -> Decoded {
     defer { rest = rest.suffix(0) }
     return Decoded("\(rest.count) of \(size) bytes", as: .oneWay)
@@ -32,13 +35,13 @@ struct ByteCursor {
     take(count)?.reversed().reduce(0) { $0 &<< 8 | Int($1) }
   }
 
-  /// In two's complement.
+  /// Reads a signed integer of `count` bytes in two's complement.
   mutating func signed(_ count: Int, isBigEndian: Bool = true) -> Int? {
     let unused: Int = Int.bitWidth - 8 * count
     return (isBigEndian ? bigEndian(count) : littleEndian(count)).map { ($0 << unused) >> unused }
   }
 
-  /// Seven bits in each byte, the lowest first, as in Protocol Buffers, Kafka and HPACK.
+  /// Reads an integer that has seven bits in each byte, the lowest first, as in Protocol Buffers, Kafka and HPACK.
   mutating func varint() -> Int? {
     var number: Int = 0
     for shift in stride(from: 0, to: Int.bitWidth, by: 7) {
@@ -49,26 +52,28 @@ struct ByteCursor {
     return nil
   }
 
-  /// The bytes before a terminator, which is taken too.
+  /// Takes the bytes before a terminator, and consumes the terminator too.
   mutating func take(until terminator: UInt8, within limit: Int = .max) -> ArraySlice<UInt8>? {
     rest.prefix(limit).firstIndex(of: terminator).flatMap { take($0 - rest.startIndex + 1) }?
       .dropLast()
   }
 
-  /// A line without its ending.
+  /// Takes a line, and returns it without its LF or CRLF.
   mutating func line() -> ArraySlice<UInt8>? {
     take(until: 10, within: Self.longestLine).map { $0.last == 13 ? $0.dropLast() : $0 }
   }
 
-  /// A text that ends with a zero.
+  /// Takes a string that ends with a zero byte, and returns it in printable form.
   mutating func string() -> String? { take(until: 0)?.printable }
 }
 
 extension ArraySlice<UInt8> {
-  /// Whether it has no control characters but white space.
+  /// Whether the bytes contain no control characters other than tabs and line endings.
   package var isText: Bool { allSatisfy { $0 >= 32 && $0 != 127 || [9, 10, 13].contains($0) } }
 
-  /// Its beginning as one line, with a dot for what cannot be printed; only ASCII unless it is UTF-8.
+  /// The start of the bytes as one line, with a dot for each unprintable character.
+  ///
+  /// Bytes outside ASCII are printable only if the whole line is valid UTF-8.
   var printable: String {
     let words = prefix(Decoded.longest).split { $0 == 32 || (9...13).contains($0) }
     let line: [UInt8] = Array(words.joined(separator: [32]))
@@ -85,12 +90,12 @@ extension ArraySlice<UInt8> {
 
   var hexadecimal: String { map { String(Int($0), width: 2, radix: 16) }.joined() }
 
-  /// The number that it spells.
+  /// The number that the bytes spell as text; nil if they spell none.
   func number(radix: Int = 10) -> Int? { Int(printable, radix: radix) }
 
   func has(_ text: String) -> Bool { place(of: Array(text.utf8)) != nil }
 
-  /// The first index of some bytes at which a test holds too.
+  /// The first index at which `part` occurs and `holds` is true; nil if there is none.
   package func place(of part: [UInt8], where holds: (Int) -> Bool = { _ in true }) -> Int? {
     guard let first = part.first, count >= part.count else { return nil }
     return (startIndex...endIndex - part.count).first {
@@ -100,7 +105,7 @@ extension ArraySlice<UInt8> {
 }
 
 extension Unicode.Scalar {
-  /// Whether it neither steers a terminal nor turns the direction of a text.
+  /// Whether the character is safe to print: it neither controls a terminal nor changes the direction of text.
   fileprivate var isPrintable: Bool {
     switch properties.generalCategory {
     case .control, .format, .lineSeparator, .paragraphSeparator: false

@@ -1,30 +1,34 @@
-/// Follows the calls on a connection of HTTP/2 or Kafka while it runs.
+/// Pairs requests with replies on a connection of HTTP/2 or Kafka during the run, for the faults that hit a reply.
 ///
-/// There a write need not be a reply, a reply need not answer the last request, and a name is not in the bytes.
+/// Those protocols must be decoded for that: a write need not be a reply, replies may come in any order, and a
+/// request's name is compressed or a number.
 package struct CallTracker {
+  /// A request that a client has sent on the connection.
   package struct Call {
-    /// As a story shows it, but with its secrets.
+    /// The request as a story shows it, but without its secrets masked.
     package let text: String
-    /// The start of its bytes.
+    /// The request's frames, up to `keptBytes`.
     package let bytes: [UInt8]
   }
 
+  /// What the first bytes of a connection say about whether its calls need tracking.
   package enum Opening {
     case tracked(CallTracker)
     case undecided, other
   }
 
+  /// How many bytes of a request are kept for faults to match against, which bounds the memory for large uploads.
   private static let keptBytes: Int = 65_536
 
   private var decoder: any WireDecoder
-  /// What the client and the server have sent of frames that are not whole yet.
+  /// The bytes of incomplete frames, first from the client and then from the server.
   private var buffers: [[UInt8]] = [[], []]
   private var open: [Int: Call] = [:]
   package private(set) var latest: Call?
 
   package var awaitsReply: Bool { !open.isEmpty }
 
-  /// What the first bytes of a client tell; for most protocols one is enough.
+  /// Tells from a client's first bytes whether it speaks HTTP/2 or Kafka; one byte rules out most other protocols.
   package static func opening(_ bytes: [UInt8]) -> Opening {
     var cursor: ByteCursor = ByteCursor(bytes[...])
     if bytes.starts(with: HTTP2Decoder.preface) {
@@ -33,14 +37,16 @@ package struct CallTracker {
     guard bytes.first == 0 else {
       return HTTP2Decoder.preface.starts(with: bytes) ? .undecided : .other
     }
-    guard let size = cursor.bigEndian(4), bytes.count >= min(size + 4, KafkaDecoder.telling) else {
+    guard let size = cursor.bigEndian(4),
+      bytes.count >= min(size + 4, KafkaDecoder.recognitionLength)
+    else {
       return .undecided
     }
     return KafkaDecoder.begins(bytes[...])
       ? .tracked(CallTracker(decoder: KafkaDecoder(topics: [:]))) : .other
   }
 
-  /// Takes the next bytes of one direction, and returns the calls that they answer, with the words of each reply.
+  /// Takes the next bytes of one direction, and returns the calls that they answer, each with the text of its reply.
   package mutating func add(_ bytes: [UInt8], isRequest: Bool) -> [(call: Call, reply: String)] {
     let side: Int = isRequest ? 0 : 1
     buffers[side] += bytes
@@ -55,7 +61,7 @@ package struct CallTracker {
       if !isRequest, let call { answered.append((call, decoded.text)) }
       guard isRequest, !decoded.isError else { continue }
       // The end of a stream says less than the message before it.
-      let text: String = decoded.text.hasSuffix(" ends") ? call?.text ?? decoded.text : decoded.text
+      let text: String = decoded.onlyEndsStream ? call?.text ?? decoded.text : decoded.text
       let earlier: [UInt8] = call?.bytes ?? []
       latest = Call(text: text, bytes: earlier + frames.prefix(Self.keptBytes - earlier.count))
       open[id] = latest

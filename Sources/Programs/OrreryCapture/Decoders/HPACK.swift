@@ -1,55 +1,56 @@
-/// The header compression of one direction of HTTP/2, as in RFC 7541.
+/// Decompresses the headers of one direction of an HTTP/2 connection, as RFC 7541 defines it.
 struct HPACK {
-  /// Its texts are cut short, so the length of its name has to be kept for the entries that borrow it.
+  /// A header field.
+  ///
+  /// Its name and value may be cut short, so `nameLength` keeps the true length, from which the size of a table entry
+  /// is computed.
   typealias Field = (name: String, value: String, nameLength: Int)
 
-  /// The static table; only the values that are shown are there.
-  private static let fixed: [Field] = """
-    :authority :method=GET :method=POST :path=/ :path=/index.html :scheme :scheme :status=200 \
-    :status=204 :status=206 :status=304 :status=400 :status=404 :status=500 accept-charset \
-    accept-encoding accept-language accept-ranges accept access-control-allow-origin age allow \
-    authorization cache-control content-disposition content-encoding content-language \
-    content-length content-location content-range content-type cookie date etag expect expires \
-    from host if-match if-modified-since if-none-match if-range if-unmodified-since last-modified \
-    link location max-forwards proxy-authenticate proxy-authorization range referer refresh \
-    retry-after server set-cookie strict-transport-security transfer-encoding user-agent vary via \
-    www-authenticate
-    """.entries.map {
-      let name: Substring = $0.prefix { $0 != "=" }
-      return (String(name), String($0.dropFirst(name.count + 1)), name.count)
-    }
+  /// The forms of an item in a header block; the raw value is how many bits of its first byte begin an integer.
+  private enum Representation: Int {
+    case indexed = 7
+    case literalWithIndexing = 6
+    case sizeUpdate = 5
+    case literal = 4
 
-  /// The length of the Huffman code of each byte and of EOS, from `a` for 5 to `z` for 30.
-  private static let lengths: [Int] = """
-    isxxxxxxxtzxxzxxxxxxxxzxxxxxxxxxbffhibdgffdgdbbbaaabbbbbbbcdkbhfibccccccccccccccccccccccdcdio\
-    ijbkabababbbaccbbbabcbaabccccckgjixprpprrrsrssssststtrstssssqrsrsstrqprrssqsrrtqrssqqrqsrsspr\
-    rrsrrsvvporsruvvvwwvtuoqvwwvwtqqvvxwwwptpqrqqsrruuttvsvwvvwwwwwxwwwwwvz
-    """.utf8.map { Int($0) - 92 }
-  /// The code is canonical: the symbols of each length have consecutive codes.
-  private static let symbols: [[Int]] = (0...30).map { length in
-    lengths.indices.filter { lengths[$0] == length }
+    init(firstByte: UInt8) {
+      self = Representation(rawValue: 7 - firstByte.leadingZeroBitCount) ?? .literal
+    }
+  }
+
+  /// What RFC 7541 adds to the lengths of an entry's name and value to get its size in the dynamic table.
+  private static let entryOverhead: Int = 32
+  /// The capacity of the dynamic table until the sender changes it.
+  private static let initialCapacity: Int = 4_096
+  private static let longestCode: Int = 30
+  /// For each length in bits, the symbols whose Huffman codes have that length, in the order of their codes.
+  private static let symbols: [[Int]] = (0...longestCode).map { length in
+    huffmanCodeLengths.indices.filter { huffmanCodeLengths[$0] == length }
   }
 
   /// The dynamic table, with the newest entry last.
   private var table: ArraySlice<(field: Field, size: Int)> = []
-  private var (size, capacity): (Int, Int) = (0, 4_096)
+  private var size: Int = 0
+  private var capacity: Int = initialCapacity
 
-  /// Nil if the block is damaged.
+  /// Decodes a header block and updates the dynamic table; nil if the block is damaged.
   mutating func fields(in block: ArraySlice<UInt8>) -> [Field]? {
     var (cursor, fields): (ByteCursor, [Field]) = (ByteCursor(block), [])
     while let first = cursor.rest.first {
-      let bits: Int = first >= 128 ? 7 : first >= 64 ? 6 : first >= 32 ? 5 : 4
-      guard let number = Self.integer(of: bits, from: &cursor) else { return nil }
-      if bits == 5 {
+      let form: Representation = Representation(firstByte: first)
+      guard let number = Self.integer(of: form.rawValue, from: &cursor) else { return nil }
+      if form == .sizeUpdate {
         capacity = number
       } else {
-        guard var field = number == 0 && bits < 7 ? Self.name(from: &cursor) : entry(at: number),
-          let value = bits == 7 ? [] : Self.string(from: &cursor)
+        let hasLiteralName: Bool = number == 0 && form != .indexed
+        guard var field = hasLiteralName ? Self.name(from: &cursor) : entry(at: number),
+          let value = form == .indexed ? [] : Self.string(from: &cursor)
         else { return nil }
-        if bits < 7 { field.value = value.printable }
-        if bits == 6 {
-          table.append((field, field.nameLength + value.count + 32))
-          size += field.nameLength + value.count + 32
+        if form != .indexed { field.value = value.printable }
+        if form == .literalWithIndexing {
+          let entrySize: Int = field.nameLength + value.count + Self.entryOverhead
+          table.append((field, entrySize))
+          size += entrySize
         }
         fields.append(field)
       }
@@ -59,15 +60,18 @@ struct HPACK {
   }
 
   private func entry(at index: Int) -> Field? {
-    index <= Self.fixed.count
-      ? Self.fixed.at(index - 1) : table.dropLast(index - Self.fixed.count - 1).last?.field
+    guard index <= Self.staticTable.count else {
+      return table.dropLast(index - Self.staticTable.count - 1).last?.field
+    }
+    return Self.staticTable.at(index - 1).map { ($0.name, $0.value, $0.name.utf8.count) }
   }
 
   private static func name(from cursor: inout ByteCursor) -> Field? {
     string(from: &cursor).map { ($0.printable, "", $0.count) }
   }
 
-  /// It begins in the last bits of a byte, and goes on if those are all set.
+  /// Reads an integer that begins in the lowest `bits` bits of a byte, and continues in further bytes if those bits are
+  /// all set.
   private static func integer(of bits: Int, from cursor: inout ByteCursor) -> Int? {
     let full: Int = 1 << bits - 1
     guard let start = cursor.bigEndian(1).map({ $0 & full }),
@@ -76,6 +80,7 @@ struct HPACK {
     return start + more
   }
 
+  /// Reads a string literal, and decodes it if it is in Huffman code.
   private static func string(from cursor: inout ByteCursor) -> ArraySlice<UInt8>? {
     let isCoded: Bool = (cursor.rest.first ?? 0) >= 128
     guard let length = integer(of: 7, from: &cursor), let bytes = cursor.take(length) else {

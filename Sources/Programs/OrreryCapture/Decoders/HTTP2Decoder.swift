@@ -1,16 +1,27 @@
-/// HTTP/2, and gRPC within it: the method and path or the status, and the start of the body.
+/// Decodes HTTP/2 and gRPC into the method and path or the status, and the start of the body.
 ///
-/// Adjacent frames of a stream are one message, which has at most one message of a streaming call.
+/// Adjacent frames of one stream form one message, but each gRPC message of a streaming call stands alone.
 struct HTTP2Decoder: WireDecoder {
   private struct Frame {
-    static let (data, headers, reset, promise, goAway, continuation):
-      (Int, Int, Int, Int, Int, Int) =
-        (0, 1, 3, 5, 7, 9)
+    static let data: Int = 0
+    static let headers: Int = 1
+    static let reset: Int = 3
+    static let settings: Int = 4
+    static let promise: Int = 5
+    static let ping: Int = 6
+    static let goAway: Int = 7
+    static let windowUpdate: Int = 8
+    static let continuation: Int = 9
+
+    static let endStreamFlag: Int = 0x01
+    static let endHeadersFlag: Int = 0x04
+    static let paddedFlag: Int = 0x08
+    static let priorityFlag: Int = 0x20
 
     let type: Int
     let flags: Int
     let stream: Int
-    /// Without its padding, its priority and the stream that it promises.
+    /// The frame's payload, without its padding, its priority fields and the ID of a promised stream.
     var body: ByteCursor
 
     init?(from cursor: inout ByteCursor) {
@@ -19,33 +30,42 @@ struct HTTP2Decoder: WireDecoder {
         var bytes = cursor.take(size)
       else { return nil }
       (self.type, self.flags, self.stream) = (type, flags, stream & 0x7fff_ffff)
-      if [Self.data, Self.headers, Self.promise].contains(type), flags & 8 != 0 {
+      if [Self.data, Self.headers, Self.promise].contains(type), flags & Self.paddedFlag != 0 {
         bytes = bytes.dropFirst().dropLast(Int(bytes.first ?? 0))
       }
-      let skipped: Int = type == Self.promise ? 4 : type == Self.headers && flags & 32 != 0 ? 5 : 0
+      let hasPriority: Bool = type == Self.headers && flags & Self.priorityFlag != 0
+      let skipped: Int = type == Self.promise ? 4 : hasPriority ? 5 : 0
       body = ByteCursor(bytes.dropFirst(skipped))
     }
+
+    /// Whether the frame only maintains the connection, and says nothing that is shown.
+    var isHousekeeping: Bool { [Self.settings, Self.ping, Self.windowUpdate].contains(type) }
 
     var isContent: Bool {
       [Self.data, Self.headers, Self.promise, Self.continuation].contains(type)
     }
   }
 
-  /// What one end has sent on a stream.
+  /// What one end of the connection has sent on one stream.
   private struct Half {
     var fields: [String: String] = [:]
-    /// The start of the latest message of gRPC or burst of data, its size, and how much of that is to come.
+    /// The first bytes of the latest gRPC message, or without gRPC of the latest run of DATA frames.
     var body: [UInt8] = []
+    /// How many bytes of that body have arrived, and how many more are expected.
     var (size, missing): (Int, Int) = (0, 0)
     var hasBegun: Bool = false
     var hasEnded: Bool = false
 
     var isGRPC: Bool { fields["content-type"]?.hasPrefix("application/grpc") == true }
+    /// The method of a request; in gRPC the path names the method, and nothing names a key.
+    var operation: String? { fields[isGRPC ? ":path" : ":method"] }
+    var key: String? { isGRPC ? nil : fields[":path"] }
   }
 
+  /// The decoding state of one direction of the connection.
   private struct Side {
     var table: HPACK = HPACK()
-    /// The headers whose last CONTINUATION is yet to come.
+    /// The part of a header block that has arrived while its last CONTINUATION frame is yet to come.
     var block: [UInt8] = []
     var isPromising: Bool = false
     var streams: [Int: Half] = [:]
@@ -66,12 +86,19 @@ struct HTTP2Decoder: WireDecoder {
     PERMISSION_DENIED RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED \
     INTERNAL UNAVAILABLE DATA_LOSS UNAUTHENTICATED
     """.entries
-  /// So many frames of the connection may stand within a message.
+  /// How many housekeeping frames may stand between two frames of one message; the bound keeps the look-ahead cheap.
   private static let mostSkipped: Int = 4
-  private static let (fullFrame, keptBody): (Int, Int) = (16_384, 1_024)
+  /// The default limit on a frame's size; a DATA frame that reaches it is taken to be continued by the next.
+  private static let fullFrame: Int = 16_384
+  /// How many bytes of a body are kept: enough to fill a message's text, without copying large bodies.
+  private static let keptBody: Int = 1_024
+  /// A flag for compression and a length of four bytes precede each message of gRPC.
+  private static let grpcHeaderSize: Int = 5
+  /// How deep messages of Protocol Buffers are read within each other; deeper ones are shown as text.
+  private static let deepestProtobuf: Int = 4
 
   private var hasPreface: Bool = false
-  /// The client and the server; a stream is open while the client's half is kept.
+  /// The client's direction, then the server's; a stream counts as open while the client's side has an entry for it.
   private var sides: [Side] = [Side(), Side()]
 
   mutating func next(from cursor: inout ByteCursor, isRequest: Bool) -> Decoded? {
@@ -88,8 +115,7 @@ struct HTTP2Decoder: WireDecoder {
       absorb(frame, into: &half, of: side)
       var ahead: ByteCursor = cursor
       var following: Frame? = Frame(from: &ahead)
-      // WINDOW_UPDATE, PING and SETTINGS say nothing that is shown.
-      for _ in 0..<Self.mostSkipped where [4, 6, 8].contains(following?.type) {
+      for _ in 0..<Self.mostSkipped where following?.isHousekeeping == true {
         following = Frame(from: &ahead)
       }
       let isWhole: Bool = hasData && half.missing == 0
@@ -102,13 +128,13 @@ struct HTTP2Decoder: WireDecoder {
   }
 
   private mutating func absorb(_ frame: Frame, into half: inout Half, of side: Int) {
-    if frame.type <= Frame.headers, frame.flags & 1 != 0 { half.hasEnded = true }
+    if frame.type <= Frame.headers, frame.flags & Frame.endStreamFlag != 0 { half.hasEnded = true }
     guard frame.type != Frame.data else { return Self.absorb(frame.body, into: &half) }
     if frame.type != Frame.continuation {
       (sides[side].block, sides[side].isPromising) = ([], frame.type == Frame.promise)
     }
     sides[side].block += frame.body.rest
-    guard frame.flags & 4 != 0 else { return }
+    guard frame.flags & Frame.endHeadersFlag != 0 else { return }
     let block: [UInt8] = sides[side].block
     sides[side].block = []
     for field in sides[side].table.fields(in: block[...]) ?? []
@@ -117,23 +143,27 @@ struct HTTP2Decoder: WireDecoder {
     }
   }
 
-  /// Each message of gRPC begins with a flag and its length.
+  /// Adds the payload of a DATA frame to a stream's body, and begins a new body at each gRPC message.
   private static func absorb(_ data: ByteCursor, into half: inout Half) {
     var data: ByteCursor = data
     while !data.rest.isEmpty {
-      if half.missing == 0 { (half.body, half.size, half.missing) = ([], 0, half.isGRPC ? 5 : 0) }
+      if half.missing == 0 {
+        (half.body, half.size, half.missing) = ([], 0, half.isGRPC ? grpcHeaderSize : 0)
+      }
       let part: ArraySlice<UInt8> =
         data.take(half.isGRPC ? min(half.missing, data.rest.count) : data.rest.count) ?? []
       half.body += part.prefix(keptBody - half.body.count)
       half.size += part.count
       half.missing = half.isGRPC ? half.missing - part.count : part.count < fullFrame ? 0 : 1
-      if half.isGRPC, half.size == 5 {
+      if half.isGRPC, half.size == grpcHeaderSize {
         half.missing = half.body.dropFirst().reduce(0) { $0 << 8 | Int($1) }
       }
     }
   }
 
-  /// Headers alone are no reply, since a server may send them before it has done anything.
+  /// The message for the frames that were just absorbed.
+  ///
+  /// A server's headers alone are no reply, since it may send them before it has done anything.
   private mutating func message(of half: inout Half, on stream: Int, side: Int, hasData: Bool)
     -> Decoded
   {
@@ -148,12 +178,16 @@ struct HTTP2Decoder: WireDecoder {
     let role: CapturedMessage.Role = !half.hasBegun || isLast ? .ordinary : .oneWay
     let (head, isError): (String, Bool) =
       side == 0 ? (Self.name(of: half), false) : Self.status(of: half)
-    let body: String = hasData || isLast ? Self.body(of: half) : half.hasBegun ? "ends" : ""
+    let onlyEndsStream: Bool = !hasData && !isLast && half.hasBegun
+    let body: String = hasData || isLast ? Self.body(of: half) : onlyEndsStream ? "ends" : ""
     half.hasBegun = true
     sides[side].streams[stream] = half
     if isLast { close(stream) }
-    return Decoded(
-      body.isEmpty ? head : "\(head) \(body)", as: role, isError: isError, call: stream)
+    var decoded: Decoded = Decoded(
+      body.isEmpty ? head : "\(head) \(body)", as: role, isError: isError, call: stream,
+      operation: side == 0 ? half.operation : nil, key: side == 0 ? half.key : nil)
+    decoded.onlyEndsStream = onlyEndsStream
+    return decoded
   }
 
   private mutating func close(_ stream: Int) {
@@ -194,18 +228,19 @@ struct HTTP2Decoder: WireDecoder {
 
   private static func body(of half: Half) -> String {
     guard half.size > 0 else { return "" }
-    let bytes: ArraySlice<UInt8> = half.body.dropFirst(half.isGRPC ? 5 : 0)
+    let bytes: ArraySlice<UInt8> = half.body.dropFirst(half.isGRPC ? grpcHeaderSize : 0)
     guard half.size == half.body.count, half.missing == 0 else {
-      return bytes.isText ? bytes.printable : "\(half.size - (half.isGRPC ? 5 : 0)) bytes"
+      return bytes.isText
+        ? bytes.printable : "\(half.size - (half.isGRPC ? grpcHeaderSize : 0)) bytes"
     }
     return (half.isGRPC ? protobuf(bytes, depth: 0) : nil) ?? Decoded(opaque: bytes).text
   }
 
-  /// The fields of a message of Protocol Buffers by their numbers; nil if the bytes are none.
+  /// Shows a message of Protocol Buffers with field numbers in place of names; nil if the bytes are not such a message.
   private static func protobuf(_ bytes: ArraySlice<UInt8>, depth: Int) -> String? {
     var (cursor, fields): (ByteCursor, [String]) = (ByteCursor(bytes), [])
     while !cursor.rest.isEmpty {
-      guard depth < 4, let tag = cursor.varint(), tag >= 8 else { return nil }
+      guard depth < deepestProtobuf, let tag = cursor.varint(), tag >= 8 else { return nil }
       let value: String? =
         switch tag & 7 {
         case 0: cursor.varint().map { "\($0)" }

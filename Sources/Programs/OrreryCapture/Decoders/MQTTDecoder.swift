@@ -1,4 +1,4 @@
-/// MQTT 3.1, 3.1.1 and 5: sessions, subscriptions, and messages with their acknowledgements.
+/// Decodes MQTT 3.1, 3.1.1 and 5: sessions, subscriptions, and messages with their acknowledgements.
 struct MQTTDecoder: WireDecoder {
   private enum Kind: Int {
     case connect = 1
@@ -6,14 +6,20 @@ struct MQTTDecoder: WireDecoder {
     case pingreq, pingresp, disconnect, auth
   }
 
-  /// The calls of packets that have no ID.
-  private static let (connecting, pinging): (Int, Int) = (-1, -2)
-  private static let (sessionExpiry, topicAlias): (Int, Int) = (0x11, 0x23)
-  /// Those of a CONNACK before version 5.
+  /// The call ID that pairs CONNECT with CONNACK, which have no packet ID.
+  private static let connecting: Int = -1
+  /// The call ID that pairs PINGREQ with PINGRESP, which have no packet ID.
+  private static let pinging: Int = -2
+  /// The ID of the property Session Expiry Interval.
+  private static let sessionExpiry: Int = 0x11
+  /// The ID of the property Topic Alias.
+  private static let topicAlias: Int = 0x23
+  /// The meanings of CONNACK's return codes 1 to 5, in the versions before 5.
   private static let refusals: [String] = [
     "unacceptable protocol version", "identifier rejected", "server unavailable",
     "bad user name or password", "not authorized",
   ]
+  /// The meanings of the reason codes of version 5; codes from 0x80 on are errors.
   private static let reasons: [Int: String] = [
     0x04: "with will", 0x10: "no matching subscribers", 0x11: "no subscription existed",
     0x80: "failure", 0x81: "malformed packet", 0x82: "protocol error",
@@ -26,12 +32,14 @@ struct MQTTDecoder: WireDecoder {
   ]
 
   private var isVersion5: Bool = false
-  /// The topics for which the client and the broker have set numbers.
+  /// The topics by their numeric aliases, first those that the client has set and then the broker's.
   private var aliases: [[Int: String]] = [[:], [:]]
-  /// What is left of the present packet, and what has been read of it.
+  /// The bytes of the current packet that have not been read yet.
   private var body: ByteCursor = ByteCursor([])
   private var phrase: Phrase = Phrase()
   private var isError: Bool = false
+  /// The packet's topic, its first topic filter, or the client's ID in a CONNECT.
+  private var key: String?
 
   /// Whether some bytes begin with a CONNECT.
   static func begins(_ bytes: ArraySlice<UInt8>) -> Bool {
@@ -45,12 +53,14 @@ struct MQTTDecoder: WireDecoder {
       let size = cursor.varint(), (0..<1 << 28).contains(size)
     else { return nil }
     guard let bytes = cursor.take(size) else { return cursor.cutShort(of: size) }
-    (body, phrase, isError) = (ByteCursor(bytes), Phrase(), false)
-    phrase.add("\(kind)".uppercased())
+    (body, phrase, isError, key) = (ByteCursor(bytes), Phrase(), false, nil)
+    let name: String = "\(kind)".uppercased()
+    phrase.add(name)
     var call: Int? = [.connect, .connack].contains(kind) ? Self.connecting : nil
     switch kind {
-    case .pingreq, .pingresp: return Decoded(phrase.text, as: .handshake, call: Self.pinging)
-    case .auth: return Decoded(phrase.text, as: .handshake, call: Decoded.noCall)
+    case .pingreq, .pingresp:
+      return Decoded(phrase.text, as: .handshake, call: Self.pinging, operation: name)
+    case .auth: return Decoded(phrase.text, as: .handshake, call: Decoded.noCall, operation: name)
     case .connect: readConnect()
     case .connack: readConnack()
     case .publish: call = readPublish(flags: first, side: isRequest ? 0 : 1)
@@ -64,10 +74,12 @@ struct MQTTDecoder: WireDecoder {
     // The broker numbers its own packets, so their IDs must not meet those of the client.
     let asks: Bool = [.connect, .publish, .pubrel, .subscribe, .unsubscribe].contains(kind)
     if asks != isRequest { call = nil }
-    return Decoded(phrase.text, as: call == nil ? .oneWay : .ordinary, isError: isError, call: call)
+    return Decoded(
+      phrase.text, as: call == nil ? .oneWay : .ordinary, isError: isError, call: call,
+      operation: name, key: key)
   }
 
-  /// It stops before the user name and the password.
+  /// Reads a CONNECT packet, and stops before the user name and the password.
   private mutating func readConnect() {
     guard body.take(sizedBy: 2) != nil, let version = body.bigEndian(1),
       let flags = body.bigEndian(1), let keepAlive = body.bigEndian(2)
@@ -75,7 +87,8 @@ struct MQTTDecoder: WireDecoder {
     // Bridges set the highest bit.
     isVersion5 = version & 127 == 5
     let expiry: Int? = readProperties(for: Self.sessionExpiry)
-    phrase.add(body.take(sizedBy: 2)?.printable)
+    key = body.take(sizedBy: 2)?.printable
+    phrase.add(key)
     phrase.add(flags & 2 == 0 ? "keeps session" : isVersion5 ? "clean start" : "clean session")
     phrase.add("expiry \(expiry ?? 0) s", after: ", ", if: isVersion5)
     phrase.add("keep-alive \(keepAlive) s", after: ", ")
@@ -89,14 +102,16 @@ struct MQTTDecoder: WireDecoder {
     isError = true
   }
 
-  /// Returns the packet's ID, which it lacks at QoS 0.
+  /// Reads a PUBLISH packet and returns its packet ID; nil at QoS 0, which has none.
   private mutating func readPublish(flags: Int, side: Int) -> Int? {
     guard var topic = body.take(sizedBy: 2)?.printable else { return nil }
     let quality: Int = flags >> 1 & 3
     let id: Int? = quality == 0 ? nil : body.bigEndian(2)
+    key = topic
     if let alias = readProperties(for: Self.topicAlias) {
       if !topic.isEmpty { aliases[side][alias] = topic }
-      topic = aliases[side][alias] ?? "alias \(alias)"
+      key = aliases[side][alias]
+      topic = key ?? "alias \(alias)"
     }
     phrase.add("\(topic) QoS \(quality)")
     phrase.add(id.map { "id \($0)" })
@@ -106,12 +121,13 @@ struct MQTTDecoder: WireDecoder {
     return id
   }
 
-  /// Returns the packet's ID.
+  /// Reads a SUBSCRIBE or UNSUBSCRIBE packet or its acknowledgement, and returns the packet ID.
   private mutating func readSubscriptions(_ kind: Kind) -> Int? {
     let id: Int? = body.bigEndian(2)
     _ = readProperties(for: nil)
     var separator: String = " "
     while kind == .subscribe || kind == .unsubscribe, let filter = body.take(sizedBy: 2) {
+      key = key ?? filter.printable
       phrase.add(filter.printable, after: separator)
       if kind == .subscribe { phrase.add(body.bigEndian(1).map { "QoS \($0 & 3)" }) }
       separator = ", "
@@ -124,13 +140,13 @@ struct MQTTDecoder: WireDecoder {
     return id
   }
 
-  /// Takes the properties of version 5, and returns the value of a numeric one.
+  /// Consumes the properties of version 5, and returns the value of the numeric property `wanted` if it is among them.
   private mutating func readProperties(for wanted: Int?) -> Int? {
     guard isVersion5, let size = body.varint(), var list = body.take(size).map(ByteCursor.init)
     else { return nil }
     while let id = list.bigEndian(1) {
       var value: Int? = nil
-      // Only those of CONNECT and PUBLISH are known.
+      // The ID of a property tells its encoding; only the properties of CONNECT and PUBLISH are listed.
       switch id {
       case 0x01, 0x17, 0x19: value = list.bigEndian(1)
       case 0x21, 0x22, 0x23: value = list.bigEndian(2)

@@ -1,32 +1,55 @@
-/// The protocol of MySQL and MariaDB; packets of the server with consecutive sequence numbers are one reply.
+/// Decodes the protocol of MySQL and MariaDB; the server's packets with consecutive sequence numbers form one reply.
 struct MySQLDecoder: WireDecoder {
-  /// Its types have 0x8000 if they are unsigned, and last until they are sent anew.
+  /// A prepared statement, with the types that were last sent for its parameters and columns; 0x8000 marks an unsigned
+  /// type.
   private final class Statement {
     let text: String
     var parameterCount: Int
     var parameters: [Int] = []
     var columns: [Int] = []
-    /// The parameters that have been sent ahead of the next execution.
+    /// The indices of the parameters whose values were sent in packets of their own, ahead of the next execution.
     var long: Set<Int> = []
 
-    /// The marks are the best guess until the server has counted the parameters.
+    /// Takes the statement's text, and counts its question marks as parameters until the server gives the true count.
     init(_ text: ArraySlice<UInt8>) {
       (self.text, parameterCount) = (text.printable, text.count { $0 == UInt8(ascii: "?") })
     }
   }
 
-  private static let (query, prepare, execute, fetch): (Int, Int, Int, Int) = (3, 0x16, 0x17, 0x1c)
-  private static let (ssl, queryAttributes): (Int, Int) = (1 << 11, 1 << 27)
+  /// The first byte of a client's packet, which says what the packet asks for.
+  private enum Command: Int {
+    case quit = 0x01
+    case useDatabase = 0x02
+    case query = 0x03
+    case ping = 0x0e
+    case prepare = 0x16
+    case execute = 0x17
+    case sendLongData = 0x18
+    case close = 0x19
+    case reset = 0x1a
+    case fetch = 0x1c
+
+    /// Whether the ID of a prepared statement follows.
+    var namesStatement: Bool { [.execute, .sendLongData, .close, .reset, .fetch].contains(self) }
+    var isAnswered: Bool { ![.quit, .sendLongData, .close].contains(self) }
+  }
+
+  /// The capability flag by which a client asks for TLS.
+  private static let ssl: Int = 1 << 11
+  /// The capability flag by which parameters come with a count and names.
+  private static let queryAttributes: Int = 1 << 27
   /// MariaDB's ID for the statement that was prepared last.
   private static let latest: Int = 0xffff_ffff
+  /// How many parameters or columns are shown; more would seldom fit into a message's text.
   private static let mostValues: Int = 16
 
-  /// Those that both ends have; nil before the greeting.
+  /// The capability flags of the server, and after the login those that both ends have; nil before the server's
+  /// greeting.
   private var capabilities: Int?
   private var hasLoggedIn: Bool = false
   private var isEncrypted: Bool = false
   private var statements: [Int: Statement] = [:]
-  private var open: ArraySlice<(command: Int, statement: Statement?)> = []
+  private var open: ArraySlice<(command: Command?, statement: Statement?)> = []
 
   /// Whether some bytes begin with the greeting of protocol version 10.
   static func greets(_ bytes: ArraySlice<UInt8>) -> Bool {
@@ -63,28 +86,34 @@ struct MySQLDecoder: WireDecoder {
 
   private mutating func command(_ body: inout ByteCursor) -> Decoded? {
     guard let code = body.littleEndian(1) else { return nil }
-    let id: Int? = (0x17...0x1a).contains(code) || code == Self.fetch ? body.littleEndian(4) : nil
-    if code == Self.prepare { statements[Self.latest] = Statement(body.rest) }
+    let command: Command? = Command(rawValue: code)
+    let id: Int? = command?.namesStatement == true ? body.littleEndian(4) : nil
+    if command == .prepare { statements[Self.latest] = Statement(body.rest) }
     let statement: Statement? = statements[id ?? Self.latest]
-    let name: String = statement?.text ?? "statement \(id ?? 0)"
-    if ![0x01, 0x18, 0x19].contains(code) { open.append((code, statement)) }
-    switch code {
-    case 0x01: return Decoded("QUIT", as: .oneWay)
-    case 0x02: return Decoded("USE \(body.rest.printable)", as: .handshake)
-    // MySQL 8 puts the counts of query attributes first.
-    case Self.query: return Decoded(body.rest.drop { $0 < 2 }.printable)
-    case 0x0e: return Decoded("PING")
-    case Self.prepare: return Decoded("PREPARE \(name)")
-    case Self.execute:
-      return Decoded(
-        statement.map { name.with(parameters(of: $0, in: &body)) } ?? "EXECUTE \(name)")
-    case 0x18:
+    let sql: String? = statement?.text
+    let name: String = sql ?? "statement \(id ?? 0)"
+    if command?.isAnswered ?? true { open.append((command, statement)) }
+    switch command {
+    case .quit: return Decoded("QUIT", as: .oneWay, operation: "QUIT")
+    case .useDatabase:
+      let database: String = body.rest.printable
+      return Decoded("USE \(database)", as: .handshake, operation: "USE", key: database)
+    case .query:
+      // MySQL 8 puts the counts of query attributes first.
+      let query: String = body.rest.drop { $0 < 2 }.printable
+      return Decoded(query, about: query)
+    case .ping: return Decoded("PING", operation: "PING")
+    case .prepare: return Decoded("PREPARE \(name)", about: sql, operation: "PREPARE")
+    case .execute:
+      guard let statement else { return Decoded("EXECUTE \(name)", operation: "EXECUTE") }
+      return Decoded(name.with(parameters(of: statement, in: &body)), about: sql)
+    case .sendLongData:
       statement?.long.insert(body.littleEndian(2) ?? 0)
       return Decoded("a long parameter, \(Decoded(opaque: body.rest).text)", as: .oneWay)
-    case 0x19: return Decoded("CLOSE \(name)", as: .oneWay)
-    case 0x1a: return Decoded("RESET \(name)")
-    case Self.fetch: return Decoded("FETCH from \(name)")
-    default: return Decoded("command \(code)")
+    case .close: return Decoded("CLOSE \(name)", as: .oneWay, operation: "CLOSE")
+    case .reset: return Decoded("RESET \(name)", about: sql, operation: "RESET")
+    case .fetch: return Decoded("FETCH from \(name)", about: sql, operation: "FETCH")
+    case nil: return Decoded("command \(code)")
     }
   }
 
@@ -103,9 +132,9 @@ struct MySQLDecoder: WireDecoder {
       }
     }
     let shown: Int = min(statement.parameterCount, Self.mostValues)
-    return statement.parameters.prefix(shown).enumerated().map { place, type in
-      statement.long.contains(place)
-        ? "..." : nulls.hasBit(place) ? "NULL" : body.mysqlValue(of: type) ?? "?"
+    return statement.parameters.prefix(shown).enumerated().map { index, type in
+      statement.long.contains(index)
+        ? "..." : nulls.hasBit(index) ? "NULL" : body.mysqlValue(of: type) ?? "?"
     }
   }
 
@@ -121,15 +150,15 @@ struct MySQLDecoder: WireDecoder {
       (cursor, sequence) = (ahead, number)
       others.append(body)
     }
-    let request: (command: Int, statement: Statement?)? = numbered == 1 ? open.popFirst() : nil
+    let request: (command: Command?, statement: Statement?)? = numbered == 1 ? open.popFirst() : nil
     if let error = (others.last ?? first).mysqlError { return Decoded(error, isError: true) }
     guard numbered == 1 else { return Decoded("OK", as: .handshake) }
-    let statement: Statement? = request?.command == Self.query ? nil : request?.statement
-    if request?.command == Self.fetch {
+    let statement: Statement? = request?.command == .query ? nil : request?.statement
+    if request?.command == .fetch {
       return Self.rows(([first] + others)[...], 0, of: statement)
     }
     guard let count = first.lengthEncoded(), count >= 0 else { return nil }
-    if request?.command == Self.prepare, let id = first.littleEndian(4) {
+    if request?.command == .prepare, let id = first.littleEndian(4) {
       let columns: Int = first.littleEndian(2) ?? 0
       statement?.parameterCount = first.littleEndian(2) ?? 0
       statement?.columns = others.filter { !$0.endsRows }.suffix(columns).map(\.mysqlColumnType)
@@ -149,7 +178,10 @@ struct MySQLDecoder: WireDecoder {
     return Self.rows(rest.dropFirst(hasMark ? 1 : 0), count, of: statement)
   }
 
-  /// The rows of a prepared statement are binary: a zero, a bitmap of NULLs from its third bit, and values.
+  /// The reply for the rows of a result.
+  ///
+  /// The rows of a prepared statement are binary: a zero byte, a bitmap of NULLs that begins at its third bit, and the
+  /// values.
   private static func rows(
     _ packets: ArraySlice<ByteCursor>, _ count: Int, of statement: Statement?
   )
@@ -172,8 +204,8 @@ struct MySQLDecoder: WireDecoder {
 }
 
 extension ArraySlice<UInt8> {
-  fileprivate func hasBit(_ place: Int) -> Bool {
-    (dropFirst(place / 8).first ?? 0) >> (place % 8) & 1 == 1
+  fileprivate func hasBit(_ index: Int) -> Bool {
+    (dropFirst(index / 8).first ?? 0) >> (index % 8) & 1 == 1
   }
 }
 
@@ -183,7 +215,7 @@ extension ByteCursor {
     return take(size).map { (sequence, ByteCursor($0)) }
   }
 
-  /// Nil also for the byte that stands for NULL.
+  /// Reads a length-encoded integer; nil if it is missing, or is the byte that stands for NULL.
   fileprivate mutating func lengthEncoded() -> Int? {
     switch littleEndian(1) {
     case 0xfb: nil
@@ -206,7 +238,9 @@ extension ByteCursor {
     return "ERROR \(code): \(body.rest.dropFirst(body.letter == "#" ? 6 : 0).printable)"
   }
 
-  /// The definition of a column ends with its type, its flags, its decimals and a filler.
+  /// The type in a column definition, with 0x8000 added if it is unsigned.
+  ///
+  /// A definition ends with its type, flags, decimals and a filler.
   fileprivate var mysqlColumnType: Int {
     var end: ByteCursor = ByteCursor(rest.suffix(6))
     return (end.littleEndian(1) ?? 0) | ((end.littleEndian(2) ?? 0) & 0x20) << 10
@@ -226,7 +260,7 @@ extension ByteCursor {
     }
   }
 
-  /// A DATE (10), a TIME (11), or both; the parts at the end are left out if they are zero.
+  /// Formats a binary DATE (type 10), TIME (type 11) or DATETIME; the encoding leaves out trailing parts that are zero.
   private static func mysqlTime(_ bytes: ArraySlice<UInt8>, of type: Int) -> String {
     var cursor: ByteCursor = ByteCursor(bytes)
     let sizes: [Int] = (type == 11 ? [0, 1, 4] : [2, 1, 1]) + [1, 1, 1, 4]

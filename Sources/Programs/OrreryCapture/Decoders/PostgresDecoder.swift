@@ -1,6 +1,9 @@
-/// PostgreSQL's protocol: an extended query up to its Sync is one request, and all up to ReadyForQuery one reply.
+/// Decodes PostgreSQL's protocol.
+///
+/// An extended query up to its Sync is one request, and everything up to ReadyForQuery is one reply.
 struct PostgresDecoder: WireDecoder {
-  /// Its types are those that the client has declared, until the server describes it.
+  /// A prepared statement, with the OIDs of its types: those that the client has declared, until the server describes
+  /// the statement.
   private final class Statement {
     let text: String
     var parameters: [Int] = []
@@ -9,7 +12,16 @@ struct PostgresDecoder: WireDecoder {
     init(_ text: String) { self.text = text }
   }
 
-  /// A statement with the formats of its columns.
+  /// One execution of a statement within an extended query.
+  private struct Execution {
+    let statement: String
+    /// The operation if that is not the statement's verb.
+    var operation: String?
+    /// Returns the statement with its values, whose types may be described only later on the connection.
+    let text: () -> String
+  }
+
+  /// A bound statement, with the format in which each of its columns is returned: 0 for text, 1 for binary.
   private typealias Portal = (statement: Statement, formats: [Int])
 
   private var statements: [String: Statement] = [:]
@@ -29,8 +41,10 @@ struct PostgresDecoder: WireDecoder {
   mutating func next(from cursor: inout ByteCursor, isRequest: Bool) -> Decoded? {
     if isRequest, Self.begins(cursor.rest) {
       guard let size = cursor.bigEndian(4), let body = cursor.take(size - 4) else { return nil }
-      let name: String = body.first == 0 ? "startup" : size == 8 ? "encryption request" : "cancel"
-      return Decoded(name, as: name == "cancel" ? .oneWay : .handshake)
+      if body.first == 0 { return Decoded("startup", as: .handshake, operation: "startup") }
+      return size == 8
+        ? Decoded("encryption request", as: .handshake)
+        : Decoded("cancel", as: .oneWay, operation: "cancel")
     }
     guard !isRequest else { return request(from: &cursor) }
     if !hasStarted, let letter = cursor.letter, "SNG".contains(letter), cursor.take(1) != nil {
@@ -43,24 +57,25 @@ struct PostgresDecoder: WireDecoder {
 
   private mutating func request(from cursor: inout ByteCursor) -> Decoded? {
     // A client may bind a statement in the request that has it described, so the texts have to wait.
-    var (executed, prepared): ([() -> String], [String]) = ([], [])
+    var executed: [Execution] = []
+    var prepared: [String] = []
     while case (let type, var body)? = cursor.postgresMessage() {
       switch type {
       case "P":
         guard let name = body.string(), let text = body.string() else { return nil }
         statements[name] = Statement(text)
         statements[name]?.parameters = body.postgresNumbers(of: 4)
-        prepared.append("PREPARE \(text)")
+        prepared.append(text)
       case "B":
-        guard let text = bind(from: &body) else { return nil }
-        executed.append(text)
+        guard let execution = bind(from: &body) else { return nil }
+        executed.append(execution)
       case "D", "E":
         let isStatement: Bool = type == "D" && body.take(1)?.first == UInt8(ascii: "S")
         let name: String = body.string() ?? ""
         let portal: Portal? = isStatement ? statements[name].map { ($0, []) } : portals[name]
         open.append((type, portal))
         if type == "E", executed.isEmpty, let text = portal?.statement.text {
-          executed.append { "FETCH from \(text)" }
+          executed.append(Execution(statement: text, operation: "FETCH") { "FETCH from \(text)" })
         }
       case "C", "H": break
       case "S": open.append((type, nil))
@@ -68,25 +83,38 @@ struct PostgresDecoder: WireDecoder {
       }
       // A request whose preparation has failed may never get its Sync.
       guard type == "S" || cursor.rest.isEmpty else { continue }
-      var decoded: Decoded = Decoded(prepared.isEmpty ? "sync" : prepared.joined(separator: "; "))
-      if !executed.isEmpty {
-        decoded.revision = { [executed] in executed.map { $0() }.joined(separator: "; ") }
-      }
-      return decoded
+      return Self.extendedQuery(executing: executed, preparing: prepared)
     }
     return nil
   }
 
-  /// One that is no part of an extended query.
+  /// The request for an extended query.
+  ///
+  /// It shows what is executed, or else what is only prepared.
+  private static func extendedQuery(executing executed: [Execution], preparing prepared: [String])
+    -> Decoded
+  {
+    let preparation: String =
+      prepared.isEmpty ? "sync" : prepared.map { "PREPARE \($0)" }.joined(separator: "; ")
+    guard let first = executed.first else {
+      return Decoded(
+        preparation, about: prepared.first, operation: prepared.isEmpty ? "sync" : "PREPARE")
+    }
+    var decoded: Decoded = Decoded(preparation, about: first.statement, operation: first.operation)
+    decoded.revision = { executed.map { $0.text() }.joined(separator: "; ") }
+    return decoded
+  }
+
+  /// Decodes a client's message that is no part of an extended query, such as a simple query or a password.
   private mutating func request(
     _ type: Character, with body: inout ByteCursor, before cursor: inout ByteCursor
   ) -> Decoded? {
     switch type {
     case "Q":
       open.append((type, (Statement(""), [])))
-      return body.string().map { Decoded($0) }
+      return body.string().map { Decoded($0, about: $0) }
     case "p": return Decoded("password", as: .handshake)
-    case "X": return Decoded("terminate", as: .oneWay)
+    case "X": return Decoded("terminate", as: .oneWay, operation: "terminate")
     case "d": return Decoded("COPY data, \(Decoded(opaque: body.rest).text)", as: .oneWay)
     case "c", "f":
       if cursor.letter == "S", cursor.postgresMessage() != nil { open.append(("S", nil)) }
@@ -95,13 +123,14 @@ struct PostgresDecoder: WireDecoder {
     }
   }
 
-  private mutating func bind(from body: inout ByteCursor) -> (() -> String)? {
+  /// Reads a Bind message, records its portal, and returns the execution that it prepares.
+  private mutating func bind(from body: inout ByteCursor) -> Execution? {
     guard let portal = body.string(), let name = body.string() else { return nil }
     let statement: Statement = statements[name] ?? Statement("EXECUTE \(name)")
     let formats: [Int] = body.postgresNumbers(of: 2)
     let values: [ArraySlice<UInt8>?] = body.postgresValues()
     portals[portal] = (statement, body.postgresNumbers(of: 2))
-    return {
+    return Execution(statement: statement.text) {
       statement.text.with(PostgresValue.texts(values, of: statement.parameters, in: formats))
     }
   }
@@ -115,7 +144,7 @@ struct PostgresDecoder: WireDecoder {
       case "R" where ![0, 12].contains(body.bigEndian(4)):
         return Decoded("authenticate", as: .handshake)
       case "A" where isFirst:
-        return Decoded("NOTIFY \(body.take(4).flatMap { _ in body.string() } ?? "")", as: .oneWay)
+        return Self.notification(in: body)
       case "G", "H", "W":
         isCopying = type != "G"
         // The server ignores the Sync of a COPY FROM, and the client sends another after the data.
@@ -147,7 +176,8 @@ struct PostgresDecoder: WireDecoder {
     return nil
   }
 
-  /// Keeps the types that a message of the server describes, and closes what it finishes.
+  /// Records the types that a server's message describes, and removes from `open` the client's messages that it
+  /// finishes.
   private mutating func follow(_ type: Character, with body: ByteCursor) {
     var body: ByteCursor = body
     guard let first = open.first else { return }
@@ -167,12 +197,21 @@ struct PostgresDecoder: WireDecoder {
     if type == "Z" { open = open.drop { !"SQ".contains($0.type) }.dropFirst() }
   }
 
-  /// In streaming replication the WAL follows a type and three numbers of eight bytes.
+  /// The text for a server's CopyData message.
+  ///
+  /// In streaming replication, the WAL follows a type byte and three numbers of eight bytes.
   private static func words(forCopied bytes: ArraySlice<UInt8>) -> String {
     guard !bytes.prefix(9).isText else { return "COPY data, \(Decoded(opaque: bytes).text)" }
     if bytes.first == UInt8(ascii: "k"), bytes.count == 18 { return "keep-alive" }
     return bytes.first == UInt8(ascii: "w") && bytes.count >= 25
       ? "\(bytes.count - 25) bytes of WAL" : "COPY data, \(bytes.count) bytes"
+  }
+
+  /// A notification has the ID of the notifying process, and then the channel.
+  private static func notification(in message: ByteCursor) -> Decoded {
+    var body: ByteCursor = message
+    let channel: String? = body.take(4).flatMap { _ in body.string() }
+    return Decoded("NOTIFY \(channel ?? "")", as: .oneWay, operation: "NOTIFY", key: channel)
   }
 
   private static func error(in body: inout ByteCursor) -> String {
@@ -190,12 +229,12 @@ extension ByteCursor {
     return take(size - 4).map { (type, ByteCursor($0)) }
   }
 
-  /// A count, and so many numbers of one size.
+  /// Reads a 16-bit count, and then that many numbers of `size` bytes each.
   fileprivate mutating func postgresNumbers(of size: Int) -> [Int] {
     (0..<min(bigEndian(2) ?? 0, rest.count)).compactMap { _ in bigEndian(size) }
   }
 
-  /// Parameters or columns; nil stands for NULL.
+  /// Reads a list of parameter or column values, in which nil stands for NULL.
   fileprivate mutating func postgresValues() -> [ArraySlice<UInt8>?] {
     (0..<min(bigEndian(2) ?? 0, rest.count)).map { _ in signed(4).flatMap { take($0) } }
   }

@@ -1,37 +1,76 @@
-/// The binary formats of PostgreSQL's usual types, which are known by their OIDs.
+/// Turns values in the binary formats of PostgreSQL's usual types into text.
 enum PostgresValue {
-  /// How many parameters, columns or elements are shown.
+  /// How many parameters, columns or array elements are shown; more would seldom fit into a message's text.
   static let most: Int = 16
 
-  /// The arrays of the types that are read below, and of texts.
+  /// The OIDs of the types that are read, under their names in the catalog `pg_type`.
+  private enum OID {
+    /// The type of a parameter that the client has not declared and the server has not described.
+    static let unspecified: Int = 0
+    static let bool: Int = 16
+    static let int8: Int = 20
+    static let int2: Int = 21
+    static let int4: Int = 23
+    static let oid: Int = 26
+    static let float4: Int = 700
+    static let float8: Int = 701
+    static let date: Int = 1_082
+    static let time: Int = 1_083
+    static let timestamp: Int = 1_114
+    static let timestamptz: Int = 1_184
+    static let interval: Int = 1_186
+    static let numeric: Int = 1_700
+    static let uuid: Int = 2_950
+    static let jsonb: Int = 3_802
+  }
+
+  /// The OIDs of the array types whose elements are shown.
   private static let arrays: [Int] = [
-    199, 1_000, 1_001, 1_005, 1_007, 1_009, 1_015, 1_016, 1_021, 1_022, 1_028, 1_115, 1_182, 1_185,
-    1_231,
-    2_951, 3_807,
+    199,  // json[]
+    1_000,  // bool[]
+    1_001,  // bytea[]
+    1_005,  // int2[]
+    1_007,  // int4[]
+    1_009,  // text[]
+    1_015,  // varchar[]
+    1_016,  // int8[]
+    1_021,  // float4[]
+    1_022,  // float8[]
+    1_028,  // oid[]
+    1_115,  // timestamp[]
+    1_182,  // date[]
+    1_185,  // timestamptz[]
+    1_231,  // numeric[]
+    2_951,  // uuid[]
+    3_807,  // jsonb[]
   ]
   private static let microsecondsOfDay: Int = 86_400_000_000
 
-  /// A single format holds for all values, and none means text.
+  /// The texts of some values, given their types and format codes.
+  ///
+  /// A single format code applies to all values, and none means text.
   static func texts(_ values: [ArraySlice<UInt8>?], of types: [Int], in formats: [Int]) -> [String]
   {
-    values.prefix(most).enumerated().map { place, bytes in
+    values.prefix(most).enumerated().map { index, bytes in
       guard let bytes else { return "NULL" }
-      let isBinary: Bool = formats.at(formats.count == 1 ? 0 : place) == 1
-      return (isBinary ? text(bytes, of: types.at(place) ?? 0) : nil) ?? bytes.printable
+      let isBinary: Bool = formats.at(formats.count == 1 ? 0 : index) == 1
+      return (isBinary ? text(bytes, of: types.at(index) ?? OID.unspecified) : nil)
+        ?? bytes.printable
     }
   }
 
-  /// Nil if the bytes are shown as they are.
+  /// The text of one binary value; nil if its bytes are to be shown as they are.
   private static func text(_ bytes: ArraySlice<UInt8>, of type: Int) -> String? {
     var cursor: ByteCursor = ByteCursor(bytes)
-    if type == 1_700 { return numeric(from: &cursor) }
+    if type == OID.numeric { return numeric(from: &cursor) }
     if arrays.contains(type) { return array(from: &cursor) }
     // A version precedes the text of `jsonb`.
-    if type == 3_802 { return bytes.dropFirst().printable }
-    if type == 2_950, bytes.count == 16 {
+    if type == OID.jsonb { return bytes.dropFirst().printable }
+    if type == OID.uuid, bytes.count == 16 {
       return [4, 2, 2, 2, 6].compactMap { cursor.take($0)?.hexadecimal }.joined(separator: "-")
     }
-    if type == 1_186, bytes.count == 16, let time = cursor.signed(8), let days = cursor.signed(4),
+    if type == OID.interval, bytes.count == 16, let time = cursor.signed(8),
+      let days = cursor.signed(4),
       let months = cursor.signed(4)
     {
       return (months == 0 ? "" : "\(months) mons ") + (days == 0 ? "" : "\(days) days ")
@@ -41,18 +80,18 @@ enum PostgresValue {
       return nil
     }
     switch type {
-    case 16: return number == 0 ? "false" : "true"
-    case 20, 21, 23, 26: return "\(number)"
-    case 700: return "\(Float(bitPattern: UInt32(truncatingIfNeeded: number)))"
-    case 701: return "\(Double(bitPattern: UInt64(truncatingIfNeeded: number)))"
-    case 1_082: return date(Int(Int32(truncatingIfNeeded: number)))
-    case 1_083: return clock(number)
-    case 1_114, 1_184:
+    case OID.bool: return number == 0 ? "false" : "true"
+    case OID.int2, OID.int4, OID.int8, OID.oid: return "\(number)"
+    case OID.float4: return "\(Float(bitPattern: UInt32(truncatingIfNeeded: number)))"
+    case OID.float8: return "\(Double(bitPattern: UInt64(truncatingIfNeeded: number)))"
+    case OID.date: return date(Int(Int32(truncatingIfNeeded: number)))
+    case OID.time: return clock(number)
+    case OID.timestamp, OID.timestamptz:
       let (days, time): (Int, Int) = number.quotientAndRemainder(dividingBy: microsecondsOfDay)
       return date(time < 0 ? days - 1 : days) + " "
-        + clock(time < 0 ? time + microsecondsOfDay : time) + (type == 1_184 ? "+00" : "")
+        + clock(time < 0 ? time + microsecondsOfDay : time) + (type == OID.timestamptz ? "+00" : "")
     // Without a description, what is no text is most likely an integer.
-    default: return type == 0 && !bytes.isText ? "\(number)" : nil
+    default: return type == OID.unspecified && !bytes.isText ? "\(number)" : nil
     }
   }
 
@@ -61,7 +100,9 @@ enum PostgresValue {
     return (microseconds < 0 ? "-" : "") + String(seconds: abs(seconds), microseconds: abs(rest))
   }
 
-  /// Days count from the year 2000; years that begin in March have their leap days last.
+  /// Formats a count of days since 2000-01-01 as a date.
+  ///
+  /// The arithmetic lets years begin in March, so that a leap day comes last.
   private static func date(_ days: Int) -> String {
     let sinceYearZero: Int = days + 730_425
     guard (0..<3_650_000).contains(sinceYearZero) else {
@@ -77,7 +118,7 @@ enum PostgresValue {
     return parts.map { String($0, width: 2) }.joined(separator: "-")
   }
 
-  /// Its digits have the base 10,000, and the weight is the exponent of the first.
+  /// Formats a `numeric`, whose digits are in base 10,000, and whose weight is the exponent of the first digit.
   private static func numeric(from cursor: inout ByteCursor) -> String? {
     guard let count = cursor.bigEndian(2), let weight = cursor.signed(2),
       let sign = cursor.bigEndian(2), let scale = cursor.bigEndian(2)
@@ -94,7 +135,7 @@ enum PostgresValue {
       "\(sign == 0 ? "" : "-")\(whole.isEmpty ? "0" : whole)\(scale == 0 ? "" : ".")\(fraction)"
   }
 
-  /// The elements of all dimensions in one row.
+  /// Formats an array, with the elements of all its dimensions in one list.
   private static func array(from cursor: inout ByteCursor) -> String? {
     guard let dimensions = cursor.bigEndian(4), cursor.take(4) != nil,
       let type = cursor.bigEndian(4), !arrays.contains(type), cursor.take(8 * dimensions) != nil

@@ -1,21 +1,20 @@
-/// Redis's protocol in its versions 2 and 3, with the replication stream.
+/// Decodes Redis's protocol RESP in its versions 2 and 3, including the stream from a primary to a replica.
 struct RESPDecoder: WireDecoder {
-  private static let deepest: Int = 16
-  private static let mostElements: Int = 12
-  private static let handshakes: [String] = [
-    "HELLO", "AUTH", "CLIENT SET", "CLIENT MAINT", "SELECT ",
-  ]
+  /// The length of the random mark that ends a snapshot of unknown size.
+  private static let snapshotMarkLength: Int = 40
 
-  /// The commands that await their replies: each name in capitals, and how many arguments it has.
+  /// The commands that await their replies, each with its name in capitals and its number of arguments.
   private var open: ArraySlice<(name: String, arguments: Int)> = []
-  /// Each channel of a command is confirmed, and only the first confirmation is its reply.
+  /// How many more confirmations belong to the last answered command.
+  ///
+  /// The server confirms each channel of a subscription, and only the first confirmation counts as the reply.
   private var confirmationsOwed: Int = 0
-  /// Whether arrays may be pushes, as in version 2 during a subscription.
+  /// Whether the client has a subscription in version 2, where pushes come as ordinary arrays.
   private var isSubscribed: Bool = false
   private var isMonitoring: Bool = false
   /// For how many more commands `CLIENT REPLY` has turned the replies off.
   private var unanswered: Int = 0
-  /// Whether the server has begun to feed a replica, and whether a snapshot comes first.
+  /// Whether the server has begun to send its replication stream on this connection.
   private var isReplicating: Bool = false
   private var awaitsSnapshot: Bool = false
 
@@ -25,30 +24,38 @@ struct RESPDecoder: WireDecoder {
     }
     if !isRequest, awaitsSnapshot { return snapshot(from: &cursor) }
     if isRequest || isReplicating { return command(from: &cursor, isReplicated: !isRequest) }
-    guard Self.skipAttributes(in: &cursor, depth: 0), let type = cursor.letter,
-      let text = Self.value(from: &cursor, depth: 0)
-    else { return nil }
-    guard !isPushed(text, of: type) else { return Decoded(text, as: .oneWay) }
+    guard let value = RESPValue(from: &cursor) else { return nil }
+    guard !isPushed(value) else {
+      // A push of a subscription has its kind and then its channel or pattern.
+      return Decoded(
+        value.text, as: .oneWay, operation: value.elements.at(0), key: value.elements.at(1))
+    }
     switch open.popFirst()?.name {
-    case "PSYNC" where type == "+":
-      (isReplicating, awaitsSnapshot) = (true, text.hasPrefix("FULLRESYNC "))
-    case "MONITOR": isMonitoring = type == "+"
+    case "PSYNC" where value.type == "+":
+      (isReplicating, awaitsSnapshot) = (true, value.scalar?.hasPrefix("FULLRESYNC ") == true)
+    case "MONITOR": isMonitoring = value.type == "+"
     case "RESET": (isSubscribed, isMonitoring) = (false, false)
     default: break
     }
-    return Decoded(text, isError: type == "-" || type == "!")
+    return Decoded(value.text, isError: value.isError)
   }
 
-  /// Whether a value answers no command; its text alone cannot tell, since a stored value may have any.
-  private mutating func isPushed(_ text: String, of type: Character) -> Bool {
-    if type == "+" { return isMonitoring && text.first?.isNumber == true }
-    guard type == ">" || type == "*" else { return false }
-    let kind: String = text.dropFirst().prefix(16).prefix { $0 != " " }.uppercased()
+  /// Whether a value answers no command.
+  ///
+  /// That depends on the session, since a stored value may look like a push.
+  private mutating func isPushed(_ value: RESPValue) -> Bool {
+    // Each line of MONITOR begins with a timestamp.
+    if value.type == "+" { return isMonitoring && value.scalar?.first?.isNumber == true }
+    guard value.type == ">" || value.type == "*" else { return false }
+    let isPushType: Bool = value.type == ">"
+    let first: String = value.count > 1 && !value.isAbridged ? value.elements[0] : ""
+    let kind: String = first.prefix { $0 != " " }.uppercased()
     let isAwaited: Bool = open.first?.name == kind
-    guard kind.hasSuffix("SUBSCRIBE"), type == ">" || isSubscribed || isAwaited else {
-      return type == ">" || isSubscribed && kind.hasSuffix("MESSAGE")
+    guard kind.hasSuffix("SUBSCRIBE"), isPushType || isSubscribed || isAwaited else {
+      return isPushType || isSubscribed && kind.hasSuffix("MESSAGE")
     }
-    isSubscribed = type == "*" && !text.hasSuffix(" 0]")
+    // A confirmation ends with the number of subscriptions that remain.
+    isSubscribed = !isPushType && value.elements.last != "0"
     if confirmationsOwed > 0 || !isAwaited {
       confirmationsOwed = max(0, confirmationsOwed - 1)
       return true
@@ -58,84 +65,83 @@ struct RESPDecoder: WireDecoder {
   }
 
   private mutating func command(from cursor: inout ByteCursor, isReplicated: Bool) -> Decoded? {
-    var head: ByteCursor = cursor
-    let isInline: Bool = cursor.letter != "*"
-    let words: String? =
-      isInline
-      ? cursor.line().flatMap { $0.isText ? $0.printable : nil }
-      : Self.value(from: &cursor, depth: 0, isBare: true)
-    guard let words else { return nil }
-    let capitals: String = words.prefix(24).uppercased()
-    let isHandshake: Bool = Self.handshakes.contains(where: capitals.hasPrefix) && !isReplicated
+    guard let command = RESPCommand(from: &cursor) else { return nil }
+    let isHandshake: Bool = command.isHandshake && !isReplicated
+    let isOneWay: Bool =
+      isReplicated || command.keywords.starts(with: ["REPLCONF", "ACK"]) || !isAnswered(command)
+    if !isOneWay { open.append((command.keywords.first ?? "", command.argumentCount)) }
     // The arguments of a handshake may hold a password.
-    let text: String = isHandshake ? String(words.prefix { $0 != " " }) : words
-    guard !isReplicated, !capitals.hasPrefix("REPLCONF ACK"), isAnswered(capitals) else {
-      return Decoded(text, as: .oneWay)
-    }
-    let count: Int? = isInline ? words.entries.count : head.line()?.dropFirst().number()
-    open.append((String(capitals.prefix { $0 != " " }), max(1, count ?? 1) - 1))
-    return Decoded(text, as: isHandshake ? .handshake : .ordinary)
+    return Decoded(
+      isHandshake ? command.name : command.text,
+      as: isOneWay ? .oneWay : isHandshake ? .handshake : .ordinary, operation: command.name,
+      key: isHandshake ? nil : command.firstArgument)
   }
 
-  private mutating func isAnswered(_ command: String) -> Bool {
-    switch command {
-    case "CLIENT REPLY OFF": unanswered = .max
-    case "CLIENT REPLY SKIP": unanswered = max(unanswered, 2)
-    case "CLIENT REPLY ON", "RESET": unanswered = 0
+  /// Whether the server replies to a command; it also follows the changes that `CLIENT REPLY` makes.
+  private mutating func isAnswered(_ command: RESPCommand) -> Bool {
+    switch command.keywords {
+    case ["CLIENT", "REPLY", "OFF"]: unanswered = .max
+    // The command SKIP itself gets no reply, and neither does the next command.
+    case ["CLIENT", "REPLY", "SKIP"]: unanswered = max(unanswered, 2)
+    case ["CLIENT", "REPLY", "ON"], ["RESET"]: unanswered = 0
     default: break
     }
     defer { unanswered = max(0, unanswered - 1) }
     return unanswered == 0
   }
 
-  /// Attributes are a map before a value, and no part of it.
-  private static func skipAttributes(in cursor: inout ByteCursor, depth: Int) -> Bool {
-    while cursor.letter == "|" {
-      guard let count = cursor.line()?.dropFirst().number(),
-        (0...cursor.rest.count).contains(count),
-        (0..<2 * count).allSatisfy({ _ in value(from: &cursor, depth: depth + 1) != nil })
-      else { return false }
-    }
-    return true
-  }
-
-  /// A snapshot has no line ending after it; without a length it ends with the mark that it announces.
+  /// Takes the RDB snapshot of a full resynchronisation.
+  ///
+  /// It has no line ending after it, and if its size is not given, it ends with the mark that its header announces.
   private mutating func snapshot(from cursor: inout ByteCursor) -> Decoded? {
     guard cursor.letter == "$", let head = cursor.line()?.dropFirst() else { return nil }
     var size: Int? = head.number()
-    if head.starts(with: "EOF:".utf8), head.count == 44 {
-      size = cursor.rest.place(of: Array(head.suffix(40))).map { $0 + 40 - cursor.rest.startIndex }
+    let mark: [UInt8] = Array(head.dropFirst("EOF:".count))
+    if head.starts(with: "EOF:".utf8), mark.count == Self.snapshotMarkLength {
+      size = cursor.rest.place(of: mark).map { $0 + mark.count - cursor.rest.startIndex }
     }
     guard let size, cursor.take(size) != nil else { return nil }
     awaitsSnapshot = false
     return Decoded("an RDB snapshot of \(size) bytes", as: .oneWay)
   }
+}
 
-  private static func value(from cursor: inout ByteCursor, depth: Int, isBare: Bool = false)
-    -> String?
-  {
-    guard depth < deepest, skipAttributes(in: &cursor, depth: depth), let type = cursor.letter,
-      let head = cursor.line()?.dropFirst()
-    else {
-      return nil
+/// A command of Redis, which is an array of strings or, in the inline form, a line of words.
+private struct RESPCommand {
+  /// How many words are needed to tell the commands that change a session, such as `CLIENT REPLY OFF`, from longer ones.
+  private static let keywordCount: Int = 4
+
+  let text: String
+  /// The first word, as the client spells it.
+  let name: String
+  let firstArgument: String?
+  let argumentCount: Int
+  /// The first few words in capitals.
+  let keywords: [String]
+
+  init?(from cursor: inout ByteCursor) {
+    let parts: [String]
+    if cursor.letter == "*" {
+      guard let value = RESPValue(from: &cursor) else { return nil }
+      (text, parts, argumentCount) = (value.words, value.elements, max(0, value.count - 1))
+    } else {
+      guard let line = cursor.line(), line.isText else { return nil }
+      text = line.printable
+      parts = text.entries
+      argumentCount = max(0, parts.count - 1)
     }
-    if "+-:,(#".contains(type) { return head.printable }
-    if type == "_" { return "nil" }
-    guard "$!=*~>%".contains(type), let count = head.number(), count <= cursor.rest.count else {
-      return nil
-    }
-    guard count >= 0 else { return "nil" }
-    if "$!=".contains(type) {
-      guard let bytes = cursor.take(count), cursor.line()?.isEmpty == true else { return nil }
-      return bytes.isEmpty ? "\"\"" : bytes.printable
-    }
-    var parts: [String] = []
-    let total: Int = type == "%" ? 2 * count : count
-    for _ in 0..<total {
-      guard let part = value(from: &cursor, depth: depth + 1) else { return nil }
-      if parts.count < mostElements { parts.append(Decoded(part).text) }
-    }
-    let list: String = parts.joined(separator: " ") + (total > parts.count ? " ..." : "")
-    return isBare ? list : (total > parts.count ? "\(total) elements " : "") + "[\(list)]"
+    // A client may wrongly send `AUTH password` as one string, and the password must stay hidden then too.
+    let words: [String] = parts.prefix(Self.keywordCount).flatMap(\.entries)
+    (name, firstArgument) = (words.first ?? "", parts.at(1))
+    keywords = words.prefix(Self.keywordCount).map { $0.uppercased() }
+  }
+
+  /// Whether the command only sets up a session.
+  var isHandshake: Bool {
+    guard let first = keywords.first else { return false }
+    let second: String = keywords.at(1) ?? ""
+    return first.hasPrefix("HELLO") || first.hasPrefix("AUTH")
+      || first == "SELECT" && keywords.count > 1
+      || first == "CLIENT" && (second.hasPrefix("SET") || second.hasPrefix("MAINT"))
   }
 }

@@ -1,14 +1,15 @@
-/// ZooKeeper's client protocol: sessions, operations on nodes, and the events of watches.
+/// Decodes ZooKeeper's client protocol: sessions, operations on znodes, and the events of watches.
 struct ZooKeeperDecoder: WireDecoder {
-  /// Far above the server's default limit of 1 MB; a larger size is no frame.
+  /// The largest size that is taken for a frame's, which is far above the server's default limit of 1 MB.
   private static let largest: Int = 1 << 26
   private static let eventXID: Int = -1
+  private static let setWatchesXID: Int = -8
   private static let events: [String] =
     "NodeCreated NodeDeleted NodeDataChanged NodeChildrenChanged".entries
 
-  /// Whether the client and the server have sent their first frame, which has no header.
+  /// Whether the client, and whether the server, has sent its first frame, which has no header.
   private var hasBegun: [Bool] = [false, false]
-  /// A reply does not repeat its operation.
+  /// The operations of the unanswered requests by their xids, since a reply does not repeat its operation.
   private var open: [Int: ZooKeeperOperation] = [:]
 
   /// Whether some bytes begin with a request to connect; older clients omit its last byte, the read-only flag.
@@ -43,7 +44,9 @@ struct ZooKeeperDecoder: WireDecoder {
     let request: String = id == 0 ? "connect new session" : "connect resumes \(session)"
     _ = body.juteBytes()
     let mode: String = !isRequest && body.bigEndian(1) == 1 ? ", read-only" : ""
-    return Decoded("\(isRequest ? request : session), timeout \(timeout) ms\(mode)")
+    return Decoded(
+      "\(isRequest ? request : session), timeout \(timeout) ms\(mode)",
+      operation: isRequest ? "connect" : nil)
   }
 
   private mutating func request(_ xid: Int, from body: inout ByteCursor) -> Decoded? {
@@ -52,7 +55,11 @@ struct ZooKeeperDecoder: WireDecoder {
     guard let operation = open[xid] else { return Decoded("operation \(code)", call: xid) }
     var reader: ZooKeeperReader = ZooKeeperReader(cursor: body)
     reader.read(request: operation)
-    return Decoded(reader.phrase.text, as: operation.role, call: Self.call(xid))
+    var decoded: Decoded = Decoded(
+      reader.phrase.text, as: operation.role, call: Self.call(xid), operation: "\(operation.plain)",
+      key: reader.key)
+    decoded.setsWatch = reader.setsWatch
+    return decoded
   }
 
   private mutating func reply(_ xid: Int, from body: inout ByteCursor) -> Decoded? {
@@ -62,7 +69,8 @@ struct ZooKeeperDecoder: WireDecoder {
         return nil
       }
       let name: String = Self.events.at(type - 1) ?? "\(type)"
-      return Decoded("event \(name) \(path.printable)", as: .oneWay)
+      return Decoded(
+        "event \(name) \(path.printable)", as: .oneWay, operation: name, key: path.printable)
     }
     // Several requests may be open under one of the reserved xids.
     let operation: ZooKeeperOperation? = xid < 0 ? open[xid] : open.removeValue(forKey: xid)
@@ -70,11 +78,13 @@ struct ZooKeeperDecoder: WireDecoder {
     reader.read(reply: operation, code: code)
     return Decoded(
       reader.phrase.text, as: operation?.role ?? .ordinary, isError: reader.isError,
-      call: Self.call(xid))
+      call: Self.call(xid), key: reader.key)
   }
 
-  /// A long list of watches is restored by several requests with the xid -8, so those pair by order.
-  private static func call(_ xid: Int) -> Int? { xid == -8 ? nil : xid }
+  /// The call ID for an xid.
+  ///
+  /// A long list of watches is restored by several requests that share one xid, so those get none and pair by order.
+  private static func call(_ xid: Int) -> Int? { xid == setWatchesXID ? nil : xid }
 }
 
 private enum ZooKeeperOperation: Int {
@@ -87,7 +97,7 @@ private enum ZooKeeperOperation: Int {
   case auth = 100
   case setWatches, sasl, getEphemerals, getAllChildrenNumber, setWatches2, addWatch, whoAmI
 
-  /// The operation of which it is a variant, as a program calls it.
+  /// The basic operation of which this one is a variant, such as `create` for `createTTL`.
   var plain: ZooKeeperOperation {
     switch self {
     case .create2, .createContainer, .createTTL: .create
@@ -101,10 +111,14 @@ private enum ZooKeeperOperation: Int {
   var role: CapturedMessage.Role { [.ping, .auth, .sasl].contains(self) ? .handshake : .ordinary }
 }
 
-/// Reads the body of one message; it shows no ACL, which may hold the digest of a password.
+/// Reads the body of one ZooKeeper message into its text.
+///
+/// It shows no ACL, since that may hold the digest of a password.
 private struct ZooKeeperReader {
+  /// How many children of a znode are shown; more would not fit into a message's text.
   private static let mostChildren: Int = 16
   private static let noNode: Int = -101
+  /// The words for the modes of `create`, indexed by their numbers.
   private static let modes: [String] = [
     "", "ephemeral", "sequential", "ephemeral sequential", "container", "ttl", "sequential ttl",
   ]
@@ -121,6 +135,9 @@ private struct ZooKeeperReader {
   var cursor: ByteCursor
   var phrase: Phrase = Phrase()
   var isError: Bool = false
+  /// The first path of a request; of a reply, the created path or the child with the lowest sequence number.
+  var key: String?
+  var setsWatch: Bool = false
 
   static func session(_ id: Int) -> String {
     "session 0x" + String(UInt(bitPattern: id), radix: 16)
@@ -139,14 +156,14 @@ private struct ZooKeeperReader {
     case .setWatches:
       _ = cursor.take(8)
       while !cursor.rest.isEmpty, let paths = strings() {
-        for path in paths { phrase.add(path.printable) }
+        for path in paths { add(path: path) }
       }
     default: read(argumentsOf: operation)
     }
   }
 
   private mutating func read(argumentsOf operation: ZooKeeperOperation) {
-    phrase.add(cursor.juteBytes()?.printable)
+    add(path: cursor.juteBytes())
     let data: ArraySlice<UInt8>? =
       [.create, .setData].contains(operation.plain) ? cursor.juteBytes() : nil
     switch operation.plain {
@@ -160,7 +177,10 @@ private struct ZooKeeperReader {
       if operation == .createTTL { phrase.add(cursor.signed(8).map { "\($0) ms" }) }
     case .delete, .setData, .check:
       if let version = cursor.signed(4), version != -1 { phrase.add("if version \(version)") }
-    case .exists, .getData, .getChildren: phrase.add("watch", if: cursor.bigEndian(1) == 1)
+    case .exists, .getData, .getChildren:
+      let isWatched: Bool = cursor.bigEndian(1) == 1
+      setsWatch = setsWatch || isWatched
+      phrase.add("watch", if: isWatched)
     default: break
     }
     phrase.add(payload: data)
@@ -168,7 +188,7 @@ private struct ZooKeeperReader {
 
   mutating func read(reply operation: ZooKeeperOperation?, code: Int) {
     guard code == 0 else {
-      // It is how `exists` says no.
+      // NoNode is the ordinary way in which `exists` says no.
       isError = operation != .exists || code != Self.noNode
       return phrase.add(Self.error(code))
     }
@@ -189,25 +209,25 @@ private struct ZooKeeperReader {
 
   private mutating func read(resultOf operation: ZooKeeperOperation?) {
     switch operation?.plain {
-    case .create: phrase.add(cursor.juteBytes()?.printable, after: "; ")
+    case .create: add(path: cursor.juteBytes(), after: "; ")
     case .exists, .setData: phrase.add(stat(), after: "; ")
     case .getData:
       let data: ArraySlice<UInt8>? = cursor.juteBytes()
       phrase.add(stat(), after: "; ")
       phrase.add(payload: data)
-    case .getChildren: phrase.add(strings().map(Self.children), after: "; ")
+    case .getChildren: if let names = strings() { add(children: names) }
     case .getAllChildrenNumber: phrase.add(cursor.signed(4).map { "\($0)" }, after: "; ")
     default: phrase.add("OK", after: "; ")
     }
     if operation?.plain == .create, operation != .create { _ = stat() }
   }
 
-  /// The type of the next part of a `multi`; nil at its end.
+  /// Reads the header of the next part of a `multi`, and returns that part's type; nil after the last part.
   private mutating func nextPart() -> Int? {
     cursor.signed(4).flatMap { cursor.take(5)?.first == 0 ? $0 : nil }
   }
 
-  /// A node's version, and the owner of an ephemeral one.
+  /// Reads a znode's Stat, and returns its version and, for an ephemeral znode, its owner.
   private mutating func stat() -> String? {
     guard cursor.take(32) != nil, let version = cursor.signed(4), cursor.take(8) != nil,
       let owner = cursor.bigEndian(8), cursor.take(16) != nil
@@ -225,26 +245,34 @@ private struct ZooKeeperReader {
     return all
   }
 
-  /// The lowest sequence numbers come first, since the lowest holds a lock; only those shown are sorted.
-  private static func children(_ names: [ArraySlice<UInt8>]) -> String {
-    guard !names.isEmpty else { return "no children" }
+  /// Adds the children with the lowest sequence numbers, in order, since the lowest holds the lock in ZooKeeper's lock
+  /// recipe.
+  private mutating func add(children names: [ArraySlice<UInt8>]) {
+    guard !names.isEmpty else { return phrase.add("no children", after: "; ") }
     var first: [(sequence: Int, name: String)] = []
     for name in names {
       let isNumbered: Bool = name.suffix(10).count { (48...57).contains($0) } == 10
       let child: (Int, String) = (isNumbered ? name.suffix(10).number() ?? 0 : .max, name.printable)
       first.insert(child, at: first.firstIndex { child < $0 } ?? first.count)
-      if first.count > mostChildren { first.removeLast() }
+      if first.count > Self.mostChildren { first.removeLast() }
     }
     let list: String = first.map(\.name).joined(separator: " ")
     let count: String = names.count == 1 ? "1 child" : "\(names.count) children"
-    return "\(count): \(list)\(names.count > first.count ? " ..." : "")"
+    key = key ?? first[0].name
+    phrase.add("\(count): \(list)\(names.count > first.count ? " ..." : "")", after: "; ")
+  }
+
+  private mutating func add(path: ArraySlice<UInt8>?, after separator: String = " ") {
+    let text: String? = path?.printable
+    key = key ?? text
+    phrase.add(text, after: separator)
   }
 
   private static func error(_ code: Int) -> String { errors[code] ?? "error \(code)" }
 }
 
 extension ByteCursor {
-  /// A string or buffer of Jute, ZooKeeper's encoding; null counts as empty.
+  /// Takes a string or buffer of Jute, ZooKeeper's encoding; null counts as empty.
   fileprivate mutating func juteBytes() -> ArraySlice<UInt8>? {
     signed(4).flatMap { take(max(0, $0)) }
   }

@@ -1,0 +1,67 @@
+/// The layouts of Kafka's requests and replies, under the names that Kafka's message definitions use.
+///
+/// A layout may stop after the last field that is shown, since every message begins with its size.
+enum KafkaSchema {
+  /// How a field is encoded, and what its value means to the decoder.
+  enum FieldType: Sendable {
+    case int8, int16, int32, int64, string, int32Array, stringArray
+    /// A UUID of 16 bytes. It is shown as the topic's name, if a reply has given that name.
+    case topicID
+    /// A 16-bit error code, which is shown unless it is zero.
+    case errorCode
+    /// Record batches. Their count and first values are always shown, and their first offset if the field is shown.
+    case records
+    /// The 16-bit `acks` of a producer; zero means that the broker sends no reply.
+    case acks
+    /// A boolean that is shown as `commit` or `abort`.
+    case transactionResult
+    /// An array of structures with these fields.
+    case array([Field])
+  }
+
+  /// One field of a message, or of a structure within a message.
+  struct Field: Sendable {
+    /// Kafka's name for the field, which serves only the reader of the layout.
+    let name: String
+    let type: FieldType
+    /// The versions of the API that have the field.
+    let versions: ClosedRange<Int>
+    let display: FieldDisplay
+
+    init(
+      _ name: String, as type: FieldType, since first: Int = 0, through last: Int = .max,
+      shown display: FieldDisplay = .hidden
+    ) {
+      (self.name, self.type, versions, self.display) = (name, type, first...last, display)
+    }
+
+    /// Creates a field that is an array of structures.
+    init(_ name: String, since first: Int = 0, through last: Int = .max, of members: [Field]) {
+      self.init(name, as: .array(members), since: first, through: last)
+    }
+  }
+
+  /// The layouts of one API's request and reply, for all of its versions.
+  struct API: Sendable {
+    let key: Int
+    /// The first version with compact lengths and tagged fields; nil if no version has them.
+    let firstFlexibleVersion: Int?
+    let request: [Field]
+    let reply: [Field]
+  }
+
+  private static let all: [API] = [
+    produce, fetch, listOffsets, metadata, offsetCommit, offsetFetch, findCoordinator, joinGroup,
+    heartbeat, leaveGroup, syncGroup, saslHandshake, apiVersions, createTopics, deleteTopics,
+    initProducerId, addPartitionsToTxn, addOffsetsToTxn, endTxn, txnOffsetCommit, saslAuthenticate,
+    consumerGroupHeartbeat,
+  ]
+
+  /// The APIs whose bodies are read, by their keys.
+  static let apis: [Int: API] = Dictionary(uniqueKeysWithValues: all.map { ($0.key, $0) })
+
+  /// An error code as a message shows it, with its name if that is known.
+  static func error(_ code: Int) -> String {
+    errors[code].map { "error \(code) \($0)" } ?? "error \(code)"
+  }
+}
