@@ -33,7 +33,7 @@ struct AdversarialPresetTests {
     let read = try scenario(faults: #"pause: { every: "1s" }, clog: false, max_down: 1"#)
     let plan = read.profile.plan(for: read.cluster, within: .seconds(30), by: Randomness(seed: 1))
     #expect(Set(plan.entries.map(\.fault.kind)) == [.pause])
-    #expect(read.profile.adversarialKinds?.contains(.clog) == false)
+    #expect(read.profile.kindsOfNemesis?.contains(.clog) == false)
     #expect(try !read.profile.restartsAll && scenario().profile.restartsAll)
   }
 
@@ -44,7 +44,7 @@ struct AdversarialPresetTests {
 
   @Test func trafficShowsEachNewLeader() {
     let servers = (0..<3).map { NodeID($0) }
-    var traffic = Traffic(serverCount: 3)
+    var traffic = LeaderEstimator(serverCount: 3)
     for (leader, followers) in [(1, [0, 2]), (2, [0]), (0, [1, 2])] {
       for follower in Array(repeating: followers, count: 30).joined() {
         _ = traffic.count(bytes: 90, from: servers[leader], to: servers[follower])
@@ -55,9 +55,10 @@ struct AdversarialPresetTests {
   }
 
   @Test(arguments: 3...7) func theQuorumIsABareMajority(count: Int) {
-    let cast = Cast((0..<count).map { NodeID($0) }, by: Randomness(seed: 1).draw(.swarm))
-    #expect(cast[.leader] + cast[.quorum] + cast[.rest] == cast[.all])
-    #expect(2 * (cast[.quorum].count + 1) > count && 2 * cast[.quorum].count <= count)
+    let assignment = TargetAssignment(
+      (0..<count).map { NodeID($0) }, by: Randomness(seed: 1).draw(.swarm))
+    #expect(assignment[.leader] + assignment[.quorum] + assignment[.rest] == assignment[.all])
+    #expect(2 * (assignment[.quorum].count + 1) > count && 2 * assignment[.quorum].count <= count)
   }
 
   @Test func aFaultEndsASlowPace() throws {

@@ -34,7 +34,20 @@ import Text
     #expect(scenario.world.chaos == .seconds(60) && scenario.profile.isSwarm)
     let entries = (UInt64(1)...20).flatMap { plan(of: scenario, seed: $0) }
     #expect(Set(entries.map(\.fault.kind)) == [.crash])
-    #expect(scenario.profile.productionKinds?.contains(.pause) == true)
+    #expect(scenario.profile.kindsOfNemesis?.contains(.pause) == true)
+  }
+
+  @Test func `the keys of a file choose one nemesis`() throws {
+    let nemesis = { (faults: String) in try scenario(faults).profile.nemesis }
+    let loss = #""power-loss": { every: "1s", lasts: ["1s", "2s"] }, max_down: 1"#
+    #expect(try nemesis("") == .random)
+    #expect(try nemesis(loss) == .waitingPowerLosses)
+    #expect(try nemesis(loss + #", nemesis: "scripted""#) == .scripted)
+    #expect(try nemesis(#"preset: "production", nemesis: "adaptive""#) == .adaptive)
+    let adversarial = try scenario(#"preset: "adversarial", nemesis: "adaptive""#).profile
+    #expect(adversarial.nemesis == .adversarial(kinds: adversarial.entries.map(\.parameters.kind)))
+    let production = try scenario(#"preset: "production", nemesis: "random""#).profile
+    #expect(production.nemesis == .production(kinds: production.entries.map(\.parameters.kind)))
   }
 
   @Test func `only an outage lengthens the chaos phase, unless the file gives that`() throws {
@@ -106,6 +119,7 @@ import Text
 
   @Test(arguments: [
     (#"preset: "prod""#, "production"),
+    (#"preset: "adversarial", nemesis: "random""#, "remove nemesis"),
     (#"preset: "adversarial", mix: "outage""#, "remove mix"),
     (#"preset: "production", command: { every: "1s", command: [] }"#, "must not be empty"),
     (#"preset: "production", throttle: { bytes_per_second: 0 }"#, "bytes_per_second"),

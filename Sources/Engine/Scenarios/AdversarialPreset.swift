@@ -2,13 +2,9 @@ import Determinism
 import Simulation
 import Text
 
-/// What `faults: { preset: "adversarial" }` stands for; the nemesis that places its faults is `Adversary`.
+/// What `faults: { preset: "adversarial" }` stands for; the nemesis that places its faults is `AdversarialNemesis`.
 enum AdversarialPreset {
   static let name: String = "adversarial"
-
-  static func isNamed(in faults: JSON5Value) -> Bool {
-    faults[[FaultPreset.key]]?.kind == .string(name)
-  }
 
   /// Adds the preset's defaults to the other sections, where a capsule keeps them.
   static func completing(_ written: JSON5Value) -> JSON5Value {
@@ -42,10 +38,7 @@ enum AdversarialPreset {
     let canRestart: Bool = [FaultKind.crash, .powerLoss].contains {
       written[[$0.rawValue]]?.kind != .boolean(false)
     }
-    return [
-      (FaultSection.nemesisKey, .text(NemesisMode.adaptive.rawValue)),
-      ("restart_all", .flag(canRestart && !hasContract && written[["max_down"]] == nil)),
-    ]
+    return [("restart_all", .flag(canRestart && !hasContract && written[["max_down"]] == nil))]
   }
 
   /// The section of each kind, whose `lasts` bounds the nemesis; one that is drawn at random too is shorter.
@@ -67,8 +60,9 @@ enum AdversarialPreset {
   }
 
   /// The kinds that only the preset's nemesis places: those without an `every` in the file.
-  static func kinds(of profile: FaultProfile, in document: JSON5Value) -> [FaultKind]? {
-    guard let faults = document[["faults"]], isNamed(in: faults) else { return nil }
-    return profile.entries.map(\.parameters.kind).filter { faults[[$0.rawValue, "every"]] == nil }
+  static func kinds(of profile: FaultProfile, in document: JSON5Value) -> [FaultKind] {
+    profile.entries.map(\.parameters.kind).filter {
+      document[["faults", $0.rawValue, "every"]] == nil
+    }
   }
 }

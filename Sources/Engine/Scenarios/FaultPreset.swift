@@ -3,38 +3,73 @@ import ProtocolKit
 import Simulation
 import Text
 
-/// `faults.preset`: a swarm of the faults that suit a scenario's roles, which the keys beside it override.
+/// The value of `faults.preset`: a set of faults that suits a scenario's roles, which the keys beside it override.
 ///
-/// Its kinds, rates and lengths are part of what a seed means.
-struct FaultPreset {
+/// The kinds, rates and lengths of a preset are part of what a seed means.
+enum FaultPreset: Equatable {
   typealias Members = [(key: String, value: JSON5Value)]
 
-  static let key: String = "preset"
+  case adversarial
+  /// `hasOwnNemesis` is false if the key `nemesis` beside the preset asks for another nemesis.
+  case production(hasOwnNemesis: Bool)
 
+  static let key: String = "preset"
+  /// The values that the key may have.
+  static let names: [String] = [ProductionPreset.name, AdversarialPreset.name]
+
+  /// Recognises the preset of a scenario's document; nil if it has none.
+  ///
+  /// An unknown name counts as `production` until `FaultSection` refuses it, with its position in the file.
+  init?(of document: JSON5Value) {
+    guard let name = document[["faults", Self.key]] else { return nil }
+    let nemesis: JSON5Value? = document[["faults", FaultSection.nemesisKey]]
+    let isDefault: Bool = nemesis == nil || nemesis?.kind == .string(NemesisName.random.rawValue)
+    self =
+      name.kind == .string(AdversarialPreset.name)
+      ? .adversarial : .production(hasOwnNemesis: isDefault)
+  }
+
+  /// Adds the preset's defaults to the sections other than `faults`, such as the phases and preemption.
+  func completing(_ written: JSON5Value) -> JSON5Value {
+    var document: JSON5Value = written
+    if let system = written[["system"]], system[["options", "programs"]] != nil {
+      document = written.setting(
+        "system", to: system.filling("options", with: [("preemption", .flag(true))]))
+    }
+    return switch self {
+    case .adversarial: AdversarialPreset.completing(document)
+    case .production: ProductionPreset.completing(document)
+    }
+  }
+
+  /// The section `faults` as if the preset were written out; `false` in place of a kind switches that kind off.
+  func expanding(_ written: JSON5Value, in context: PresetContext) -> JSON5Value {
+    let keys: Members
+    let sections: [(FaultKind, Members)]
+    switch self {
+    case .adversarial:
+      keys = AdversarialPreset.keys(beside: written, hasContract: context.hasContract)
+      sections = AdversarialPreset.sections(beside: written, within: context.chaos)
+    case .production(let hasOwnNemesis):
+      let production: ProductionPreset = ProductionPreset(
+        context: context, written: written, hasOwnNemesis: hasOwnNemesis)
+      (keys, sections) = (production.keys, production.sections)
+    }
+    let section: JSON5Value = written.filled(
+      with: keys + (context.hasSmallGroup ? [("max_down", .integer(1))] : []))
+    return sections.reduce(section) { $0.filling($1.0.rawValue, with: $1.1) }.removing(
+      FaultKind.allCases.map(\.rawValue).filter { written[[$0]]?.kind == .boolean(false) })
+  }
+}
+
+/// The facts about a scenario on which the faults of a preset depend.
+struct PresetContext {
   let cluster: ClusterShape
   let chaos: Nanoseconds
   /// `system.options` of real servers; nil for any other system.
   let options: JSON5Value?
   /// Whether the scenario says what its system `assumes`.
   let hasContract: Bool
-
-  /// Reads the key, from a section that has been expanded.
-  static func isNamed(in section: inout StrictObject) throws(ScenarioError) -> Bool {
-    try section.optional(key)?.choice(
-      of: key, among: [ProductionPreset.name, AdversarialPreset.name]) != nil
-  }
-
-  /// A document with a preset needs no phases, and its real servers are preempted.
-  static func completing(_ written: JSON5Value) -> JSON5Value {
-    guard let faults = written[["faults"]], faults[[key]] != nil else { return written }
-    var document: JSON5Value = written
-    if let system = written[["system"]], system[["options", "programs"]] != nil {
-      document = written.setting(
-        "system", to: system.filling("options", with: [("preemption", .flag(true))]))
-    }
-    return AdversarialPreset.isNamed(in: faults)
-      ? AdversarialPreset.completing(document) : ProductionPreset.completing(document)
-  }
 
   var serverRoles: [ClusterShape.Role] {
     cluster.roles.filter { $0.nodes.contains(where: cluster.servers.contains) }
@@ -44,22 +79,11 @@ struct FaultPreset {
     options?[["programs", role.name, "ready", "exit"]]?.kind == .boolean(true)
   }
 
-  /// The section `faults` as if the preset were written out; `false` in place of a kind switches that off.
-  func expanding(_ written: JSON5Value) -> JSON5Value {
-    let isSmall: Bool = serverRoles.contains { role in
+  /// Whether a group of servers has only one or two nodes, so that the default `max_down` would spare it.
+  var hasSmallGroup: Bool {
+    serverRoles.contains { role in
       !isJob(role) && role.groups.contains { (1...2).contains($0.count) }
     }
-    let production: ProductionPreset = ProductionPreset(preset: self, written: written)
-    let (usual, all): (Members, [(FaultKind, Members)]) =
-      AdversarialPreset.isNamed(in: written)
-      ? (
-        AdversarialPreset.keys(beside: written, hasContract: hasContract),
-        AdversarialPreset.sections(beside: written, within: chaos)
-      ) : (production.keys, production.sections)
-    let section: JSON5Value = written.filled(
-      with: usual + (isSmall ? [("max_down", .integer(1))] : []))
-    return all.reduce(section) { $0.filling($1.0.rawValue, with: $1.1) }.removing(
-      FaultKind.allCases.map(\.rawValue).filter { written[[$0]]?.kind == .boolean(false) })
   }
 }
 
@@ -78,20 +102,20 @@ extension Scenario.System {
   /// The section `faults` with its preset written out, if it has one.
   func faults(
     in file: inout StrictObject, of source: SourceText, for cluster: ClusterShape,
-    in world: Scenario.World
+    in world: Scenario.World, with preset: FaultPreset?
   ) throws(ScenarioError) -> StrictValue? {
     guard let faults = file.optional("faults") else { return nil }
-    guard faults.value[[FaultPreset.key]] != nil else { return faults }
-    let isAdversarial: Bool = AdversarialPreset.isNamed(in: faults.value)
+    guard let preset else { return faults }
+    let isAdversarial: Bool = preset == .adversarial
     if isAdversarial, !isOfServers {
       throw (faults.values(of: FaultPreset.key).first ?? faults).failure(
         "the preset \(AdversarialPreset.name) is for real servers",
         hint: #"use preset: "production" with nemesis: "adaptive""#)
     }
-    let preset: FaultPreset = FaultPreset(
+    let context: PresetContext = PresetContext(
       cluster: cluster, chaos: isAdversarial ? world.usualChaos : world.chaos,
       options: isOfServers ? options?.value ?? .object(of: []) : nil,
       hasContract: file.optional("assumes") != nil)
-    return StrictValue(preset.expanding(faults.value), label: faults.label, in: source)
+    return StrictValue(preset.expanding(faults.value, in: context), label: faults.label, in: source)
   }
 }

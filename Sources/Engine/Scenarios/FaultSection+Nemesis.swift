@@ -1,40 +1,70 @@
 import Simulation
 import Text
 
+/// The values of the key `faults.nemesis`.
+enum NemesisName: String, CaseIterable {
+  case random, adaptive, scripted
+
+  var mode: NemesisMode {
+    switch self {
+    case .random: .random
+    case .adaptive: .adaptive
+    case .scripted: .scripted
+    }
+  }
+}
+
 extension FaultSection {
   static let nemesisKey: String = "nemesis"
 
-  /// Tells the profile what other sections say about it.
+  /// Settles what depends on other sections: the contract, the nemesis of real servers, and the mix.
   mutating func complete(
-    with contract: FaultContract?, for system: Scenario.System, in document: JSON5Value
+    with contract: FaultContract?, preset: FaultPreset?, for system: Scenario.System,
+    in document: JSON5Value
   ) throws(ScenarioError) {
-    (profile.contract, profile.hasHosts) = (contract, system.isOfServers)
-    profile.adversarialKinds = AdversarialPreset.kinds(of: profile, in: document)
-    profile.productionKinds = ProductionPreset.kinds(of: profile, in: document)
+    profile.contract = contract
+    if system.isOfServers { profile.nemesis = nemesisOfServers(with: preset, in: document) }
     guard let mix else { return }
     profile.mix = try mix.choice(of: ProductionPreset.mixKey, as: FaultMix.self)
-    guard profile.productionKinds == nil, profile.mix != .any else { return }
+    if case .production = profile.nemesis { return }
+    guard profile.mix != .any else { return }
     throw mix.failure(
       "only real servers under the preset production have a mix, and only without nemesis",
       hint: "remove mix")
   }
 
+  /// The nemesis of a scenario of real servers: that of its preset, or else the one that the key `nemesis` names.
+  private func nemesisOfServers(with preset: FaultPreset?, in document: JSON5Value) -> NemesisMode {
+    switch preset {
+    case .adversarial: .adversarial(kinds: AdversarialPreset.kinds(of: profile, in: document))
+    case .production(hasOwnNemesis: true):
+      .production(kinds: ProductionPreset.kinds(of: profile, in: document))
+    case .production(hasOwnNemesis: false), nil:
+      profile.nemesis == .random && profile.hasPowerLossesOfSingleNodes
+        ? .waitingPowerLosses : profile.nemesis
+    }
+  }
+
   /// Reads `nemesis` and `restart_all`, which both need faults that the profile has already.
   static func readNemesis(
-    _ section: inout StrictObject, into profile: inout FaultProfile, in cluster: ClusterShape
+    _ section: inout StrictObject, into profile: inout FaultProfile, in cluster: ClusterShape,
+    with preset: FaultPreset?
   ) throws(ScenarioError) {
-    if let value = section.optional(nemesisKey) {
-      profile.nemesis = try value.choice(of: nemesisKey, as: NemesisMode.self)
-      let preset: JSON5Value? = section.optional(FaultPreset.key)?.value
-      guard preset?.kind != .string(AdversarialPreset.name) || profile.nemesis == .adaptive else {
-        throw value.failure("the preset has a nemesis of its own", hint: "remove nemesis")
+    let named: StrictValue? = section.optional(nemesisKey)
+    if let named {
+      profile.nemesis = try named.choice(of: nemesisKey, as: NemesisName.self).mode
+      // The preset's nemesis adapts to the run, so a file may call it `adaptive`.
+      guard preset != .adversarial || profile.nemesis == .adaptive else {
+        throw named.failure("the preset has a nemesis of its own", hint: "remove nemesis")
       }
-      let isArmed: Bool = profile.entries.contains { profile.isAdaptive($0, in: cluster) }
-      guard isArmed || profile.nemesis != .adaptive else {
-        throw value.failure(
-          "the adaptive nemesis has no fault to place",
-          hint: "add a random partition, clog, crash, power-loss, pause or stalled-disk of servers")
-      }
+    }
+    if preset == .adversarial || profile.nemesis == .adaptive,
+      !profile.entries.contains(where: { profile.suitsAdaptiveNemesis($0, in: cluster) }),
+      let cause = named ?? section.optional(FaultPreset.key)
+    {
+      throw cause.failure(
+        "the adaptive nemesis has no fault to place",
+        hint: "add a random partition, clog, crash, power-loss, pause or stalled-disk of servers")
     }
     guard let value = section.optional("restart_all") else { return }
     profile.restartsAll = try value.boolean()

@@ -13,12 +13,13 @@ struct FaultSection {
 
   static func decode(
     _ section: inout StrictObject, in cluster: ClusterShape, chaos: Instant, disk: DiskModel,
-    contract: FaultContract?
+    contract: FaultContract?, preset: FaultPreset?
   ) throws(ScenarioError) -> FaultSection {
     var profile = FaultProfile()
     profile.contract = contract
     profile.isSwarm = try section.optional("swarm")?.boolean() ?? false
-    profile.isPreset = try FaultPreset.isNamed(in: &section)
+    _ = try section.optional(FaultPreset.key)?.choice(of: FaultPreset.key, among: FaultPreset.names)
+    profile.isPreset = preset != nil
     // `Scenario.stressed` applies it, once the whole scenario is known.
     _ = try section.optional(Stress.key)?
       .choice(of: "stress", among: ["any"] + Stress.allCases.map(\.rawValue))
@@ -37,7 +38,7 @@ struct FaultSection {
             of: kind, &section, in: cluster, profile: profile, victims: victims)
         })
     }
-    try readNemesis(&section, into: &profile, in: cluster)
+    try readNemesis(&section, into: &profile, in: cluster, with: preset)
     var faults = FaultSection(profile: profile, mix: section.optional(ProductionPreset.mixKey))
     _ = try section.optional("script")?.list { (value) throws(ScenarioError) in
       if Reconfiguration.describes(value.value) {

@@ -11,16 +11,11 @@ struct ProductionPreset {
   static let name: String = "production"
   static let mixKey: String = "mix"
 
-  let preset: FaultPreset
+  let context: PresetContext
   /// The section `faults` of the file.
   let written: JSON5Value
-
-  /// Whether the preset's own nemesis serves a section `faults` of real servers.
-  static func hasNemesis(_ faults: JSON5Value) -> Bool {
-    let random: JSON5Value = .text(NemesisMode.random.rawValue)
-    return faults[[FaultPreset.key]]?.kind == .string(name)
-      && (faults[[FaultSection.nemesisKey]] ?? random).kind == random.kind
-  }
+  /// Whether the scenario leaves the faults of real servers to `ProductionNemesis`.
+  let hasOwnNemesis: Bool
 
   /// Adds the preset's defaults to the other sections, where a capsule keeps them.
   static func completing(_ written: JSON5Value) -> JSON5Value {
@@ -47,7 +42,7 @@ struct ProductionPreset {
       written[path.split(separator: ".").map(String.init)[...]] == nil
         && !scenario.variations.contains { (path + ".").hasPrefix($0.path + ".") }
     }
-    guard scenario.profile.productionKinds != nil else { return [] }
+    guard case .production = scenario.profile.nemesis else { return [] }
     // The runs of a boot share their variant, and so leave most of the choice to the nemesis.
     let sharesBoots: Bool = scenario.runsPerBoot > 1
     let mixes: [FaultMix] =
@@ -67,26 +62,23 @@ struct ProductionPreset {
   }
 
   /// The kinds that the nemesis places: those of which the file says at most whom they hit, and how hard.
-  static func kinds(of profile: FaultProfile, in document: JSON5Value) -> [FaultKind]? {
-    guard profile.hasHosts, let faults = document[["faults"]], hasNemesis(faults) else {
-      return nil
-    }
-    return profile.entries.map(\.parameters.kind).filter { kind in
-      (faults[[kind.rawValue]]?.children ?? [])
+  static func kinds(of profile: FaultProfile, in document: JSON5Value) -> [FaultKind] {
+    profile.entries.map(\.parameters.kind).filter { kind in
+      (document[["faults", kind.rawValue]]?.children ?? [])
         .allSatisfy { ["victims", "grace", "step"].contains($0.step) }
     }
   }
 
   /// The keys of `faults` other than kinds.
   var keys: Members {
-    [("swarm", .flag(true))] + (preset.options == nil ? [] : [("victims", .list(servers))])
+    [("swarm", .flag(true))] + (context.options == nil ? [] : [("victims", .list(servers))])
   }
 
   /// The longest faults outlast the usual timeouts of 5 to 30 seconds.
   ///
   /// Those that must meet a short moment, such as a job under way, are the most frequent.
   var sections: Sections {
-    guard let options = preset.options else {
+    guard let options = context.options else {
       return [
         (.cut, rhythm(every: 30, lasts: (1, 40))), (.crash, rhythm(every: 12, lasts: (1, 15))),
         (.pause, rhythm(every: 16, lasts: (1, 12))),
@@ -104,7 +96,7 @@ struct ProductionPreset {
       (.throttle, rhythm(every: 120, lasts: (2, 15)) + [("bytes_per_second", .integer(50_000))]),
     ]
     return common + rollouts(in: options) + failovers(in: options)
-      + (Self.hasNemesis(written) ? fitted : [])
+      + (hasOwnNemesis ? fitted : [])
   }
 
   /// The kinds that suit only some programs, which the nemesis tells by what they do.
@@ -125,20 +117,20 @@ struct ProductionPreset {
 
   /// The roles but for jobs, which have ended before the faults begin.
   private var servers: [JSON5Value] {
-    let roles: [ClusterShape.Role] = preset.serverRoles
-    let lasting: [ClusterShape.Role] = roles.filter { !preset.isJob($0) }
+    let roles: [ClusterShape.Role] = context.serverRoles
+    let lasting: [ClusterShape.Role] = roles.filter { !context.isJob($0) }
     return (lasting.isEmpty ? roles : lasting).map { .text($0.name) }
   }
 
   private var everyone: Members {
-    guard written[["victims"]] == nil, !preset.cluster.clients.isEmpty else { return [] }
+    guard written[["victims"]] == nil, !context.cluster.clients.isEmpty else { return [] }
     return [("victims", .list(servers + [.text(ClusterShape.clientRole)]))]
   }
 
   /// Rolling restarts where a role has replicas, and upgrades where one has another release.
   private func rollouts(in options: JSON5Value) -> Sections {
     let programs: [JSON5Value] = options[["programs"]]?.children.map(\.value) ?? []
-    let hasReplicas: Bool = preset.serverRoles.contains { $0.groups.contains { $0.count > 1 } }
+    let hasReplicas: Bool = context.serverRoles.contains { $0.groups.contains { $0.count > 1 } }
     let members: Members = rhythm(every: 60, lasts: (1, 3)) + [("grace", .text("10s"))]
     if programs.contains(where: { $0[["upgrade"]] != nil }) { return [(.rollingUpgrade, members)] }
     return hasReplicas ? [(.rollingRestart, members)] : []
@@ -156,12 +148,12 @@ struct ProductionPreset {
 
   private func nodeCount(of name: JSON5Value) -> Int {
     guard case .string(let text) = name.kind else { return 0 }
-    return preset.cluster.nodes(named: text)?.count ?? 0
+    return context.cluster.nodes(named: text)?.count ?? 0
   }
 
   /// Times in seconds, which shrink in proportion if the chaos phase is shorter than a minute.
   private func rhythm(every: Int64, lasts: (Int64, Int64)? = nil) -> Members {
-    let second: Nanoseconds = max(min(preset.chaos / 60, .seconds(1)), .microseconds(1))
+    let second: Nanoseconds = max(min(context.chaos / 60, .seconds(1)), .microseconds(1))
     let span: JSON5Value? = lasts.map { .list([JSON5Value(second * $0), JSON5Value(second * $1)]) }
     return [("every", JSON5Value(second * every))] + (span.map { [("lasts", $0)] } ?? [])
   }

@@ -23,8 +23,8 @@ extension Scenario {
 /// What a scenario of real servers may leave out: its servers, and its phases.
 extension Scenario {
   /// Writes out the defaults; without faults and drivers it gets no phases, and is open-ended.
-  static func completing(_ written: JSON5Value) -> JSON5Value {
-    var document: JSON5Value = FaultPreset.completing(written)
+  static func completing(_ written: JSON5Value, with preset: FaultPreset?) -> JSON5Value {
+    var document: JSON5Value = preset?.completing(written) ?? written
     guard let system = document[["system"]], system[["protocol"]]?.kind == .string(serversProtocol)
     else { return document }
     let isEmpty = { (section: JSON5Value?) -> Bool in section?.children.isEmpty ?? true }

@@ -181,17 +181,20 @@ extension Scenario {
   /// Decodes a document, after migrating it if its file is in the legacy spelling.
   init(_ written: JSON5Value, in source: SourceText, isLegacy: Bool) throws(ScenarioError) {
     try ScenarioFormat.refuseLaterVersion(of: written, in: source)
-    let document = Self.completing(
-      isLegacy ? try LegacySpelling(written: written, source: source).migrated() : written)
+    let migrated: JSON5Value =
+      isLegacy ? try LegacySpelling(written: written, source: source).migrated() : written
+    let preset: FaultPreset? = FaultPreset(of: migrated)
+    let document: JSON5Value = Self.completing(migrated, with: preset)
     self = try StrictValue(document, label: "a scenario", in: source).object {
-      (file) throws(ScenarioError) in try Scenario(file: &file, document: document, source: source)
+      (file) throws(ScenarioError) in
+      try Scenario(file: &file, document: document, preset: preset, source: source)
     }.stressed()
     if isLegacy { legacyDocument = written }
     variations = ProductionPreset.variations(of: self, written: written) + variations
   }
 
   private init(
-    file: inout StrictObject, document: JSON5Value, source: SourceText
+    file: inout StrictObject, document: JSON5Value, preset: FaultPreset?, source: SourceText
   ) throws(ScenarioError) {
     (self.document, self.source) = (document, source)
     _ = try file.required(ScenarioFormat.key, example: "1").integer(in: 1...ScenarioFormat.version)
@@ -207,14 +210,15 @@ extension Scenario {
     let contract = try file.optional("assumes")?.object { (section) throws(ScenarioError) in
       try FaultSection.contract(&section, in: nodes)
     }
-    let faults = try system.faults(in: &file, of: source, for: nodes, in: world)
+    let faults = try system.faults(in: &file, of: source, for: nodes, in: world, with: preset)
     let disk = system.faultyDisk(in: world)
     var planned =
       try faults?.object { (section) throws(ScenarioError) in
         try FaultSection.decode(
-          &section, in: nodes, chaos: Instant.start + world.chaos, disk: disk, contract: contract)
+          &section, in: nodes, chaos: Instant.start + world.chaos, disk: disk, contract: contract,
+          preset: preset)
       } ?? FaultSection()
-    try planned.complete(with: contract, for: system, in: document)
+    try planned.complete(with: contract, preset: preset, for: system, in: document)
     (profile, script, reconfigurations) = (planned.profile, planned.script, planned.steps)
     interventions = try InterventionSection.decode(&file, in: nodes, disk: disk)
     let check = file.optional("check")

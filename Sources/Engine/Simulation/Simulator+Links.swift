@@ -72,7 +72,7 @@ extension Simulator {
     event.isHeldBack = fate.isHeldBack && !isDuplicate
     event.isConnected = fate.isConnected
     event.isDuplicate = isDuplicate
-    if delay == Adversary.untilRestart {
+    if delay == MessageDisruptor.untilRestart {
       return clogged.append((sender, node, pending.insert(event), awaitsRestart: true))
     }
     let tie = isDuplicate ? fate.tie ^ 1 : fate.tie

@@ -66,7 +66,7 @@ public struct Simulator: Sendable {
   /// An adversary's stragglers wait here too, for a restart of either end.
   var clogged: [(from: NodeID, to: NodeID, slot: Int, awaitsRestart: Bool)] = []
   /// Nil without one, and from the heal on.
-  var adversary: Adversary?
+  var adversary: MessageDisruptor?
   /// What faults turned into that looked for the leader when they began, by their entry.
   var aimedFaults = SortedMap<Int, Fault>()
   /// All that depends on the protocol; nil while the machines act on the rest of the world.
@@ -110,7 +110,7 @@ public struct Simulator: Sendable {
     network = Network(
       nodeCount: configuration.cluster.nodeCount, conditions: configuration.links,
       exceptions: configuration.linkExceptions)
-    adversary = Adversary(of: configuration)
+    adversary = MessageDisruptor(of: configuration)
     disks = DenseMap(repeating: DiskConditions(), count: configuration.cluster.nodeCount)
     let ofBoot: Randomness = Randomness(seed: deployment.programs?.bootSeed(of: seed) ?? seed)
     nodes = DenseMap(count: configuration.cluster.nodeCount) { node in

@@ -74,7 +74,7 @@ public struct SimulationExperiment: Sendable {
     let kinds: [FaultKind] = (profile.kindsOfNemesis ?? []).filter {
       profile.contract?.kinds.contains($0) ?? true
     }
-    guard profile.productionKinds == nil else { return PresetEvidence.owed(for: kinds) }
+    if case .production = profile.nemesis { return PresetEvidence.owed(for: kinds) }
     let restarts: Bool = kinds.contains(.crash) || kinds.contains(.powerLoss)
     let hasReplicas: Bool = world.cluster.roles.contains {
       $0.name != ClusterShape.clientRole && $0.nodes.count > 1

@@ -70,8 +70,8 @@ extension Scenario {
     var faults: [(String, JSON5Value)] = []
     // A swarm draws how bad the network is as well.
     if varied.profile.isSwarm { faults.append(("swarm", JSON5Value(made: .boolean(true)))) }
-    if varied.profile.nemesis != .random || varied.profile.placesFaults {
-      faults.append((FaultSection.nemesisKey, .text(NemesisMode.scripted.rawValue)))
+    if varied.profile.nemesis != .random {
+      faults.append((FaultSection.nemesisKey, .text(NemesisName.scripted.rawValue)))
     }
     let script =
       drawn.entries.map(JSON5Value.init(scripting:)) + varied.scriptSteps

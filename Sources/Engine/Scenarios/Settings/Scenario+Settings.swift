@@ -43,7 +43,7 @@ extension Scenario {
     }
     if isLegacy || !settings.isEmpty {
       // Defaults, such as the phases that a preset supplies, are no migration.
-      let completed: JSON5Value = Self.completing(written)
+      let completed: JSON5Value = Self.completing(written, with: FaultPreset(of: written))
       scenario.deprecationWarning = LegacySpelling(written: completed, source: source)
         .warning(migratedTo: scenario.unstressedDocument ?? scenario.document)
     }

@@ -73,7 +73,7 @@ package struct Placement {
 
   /// They are appended to the plan, and begin at least `delay` later.
   package var entries: [FaultPlan.Entry] = []
-  /// The places in the plan of placed faults that have begun, and are to end after `delay`.
+  /// The indices in the plan of placed faults that have begun, and are to end after `delay`.
   package var ended: [Int] = []
   package var wake: Instant?
 

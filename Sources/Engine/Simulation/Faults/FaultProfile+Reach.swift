@@ -62,7 +62,7 @@ extension FaultProfile {
       return rollsAll(kind) ? refused > 0 : refused == targets.count
     }
     if kind.isPermanent, forbids(.minority) { return .majority }
-    let isUnbounded: Bool = restartsAll && nemesis == .adaptive && isAdaptive(entry, in: cluster)
+    let isUnbounded: Bool = isNemesisUnbounded && isAdaptive(entry, in: cluster)
     switch (!isUnbounded && forbids(maxDown), contract.map { forbids($0.maxDown) } ?? false) {
     case (true, true): return .bothMaxDown
     case (true, false): return .maxDown
@@ -73,7 +73,8 @@ extension FaultProfile {
 
   /// The preset `production` keeps only the steps of a rolling fault that the scenario allows.
   private func rollsAll(_ kind: FaultKind) -> Bool {
-    kind.isRolling && productionKinds?.contains(kind) != true
+    if case .production(let kinds) = nemesis, kinds.contains(kind) { return false }
+    return kind.isRolling
   }
 
   /// The sets of nodes that are down together in the occurrences that hit a role.

@@ -49,19 +49,14 @@ public struct FaultProfile: Hashable, Sendable {
   public var contract: FaultContract?
   /// Whether each run switches whole kinds off and draws its own intensities.
   public var isSwarm = false
-  /// Who places the partitions, crashes and pauses.
+  /// What decides when the faults happen: the seed before the run, or a nemesis during it.
   package var nemesis: NemesisMode = .random
   /// Whether any number of servers may restart at once, whatever `maxDown` says.
   package var restartsAll: Bool = false
 
   /// Whether a preset has chosen the kinds.
   package var isPreset: Bool = false
-  /// Whether the nodes run real servers.
-  package var hasHosts: Bool = false
-  /// The kinds that only the nemesis of the preset `adversarial` places; nil without that nemesis.
-  package var adversarialKinds: [FaultKind]?
-  /// Likewise for the preset `production`.
-  package var productionKinds: [FaultKind]?
+  /// Which part of the preset `production` a run has.
   package var mix: FaultMix = .any
 
   /// Creates the profile of a world without faults.
@@ -106,7 +101,9 @@ package struct PlacerScope: Sendable {
     occurrence(of: kind, at: node, from: .start, lasting: span, by: draw).first?.fault
   }
 
-  /// The same with its time, as entries of a plan; a rolling fault has one for each server.
+  /// The plan entries for one occurrence of a kind at a node; a rolling fault has one entry for each server.
+  ///
+  /// The result is empty if the node is no victim of that kind.
   package func occurrence(
     of kind: FaultKind, at node: NodeID, from begins: Instant, lasting lasts: Nanoseconds,
     by draw: Draw

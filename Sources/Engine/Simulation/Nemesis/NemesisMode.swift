@@ -1,14 +1,22 @@
 import Determinism
 import ProtocolKit
 
-/// Who places the partitions, clogs, crashes, power losses, pauses and disk stalls of a profile.
-package enum NemesisMode: String, Hashable, Sendable, CaseIterable {
-  /// The seed draws them before the run.
+/// What decides when the faults of a profile happen.
+///
+/// It is chosen once, when a scenario is read.
+package enum NemesisMode: Hashable, Sendable {
+  /// The seed draws all faults before the run.
   case random
-  /// A `Nemesis` places them during the run.
+  /// The seed draws all faults before the run, but each power loss of a real server waits for unsynced data.
+  case waitingPowerLosses
+  /// A `Nemesis` places the kinds in `FaultKind.adaptive` during the run.
   case adaptive
-  /// The script holds those that a `Nemesis` has placed.
+  /// The scenario's script holds the faults that a nemesis placed in an earlier run.
   case scripted
+  /// The nemesis of the preset `adversarial` places these kinds, and the seed draws the others.
+  case adversarial(kinds: [FaultKind])
+  /// The nemesis of the preset `production` places these kinds, and the seed draws the others.
+  case production(kinds: [FaultKind])
 }
 
 extension FaultKind {
@@ -19,29 +27,50 @@ extension FaultKind {
 
 extension FaultProfile {
   /// Whether some faults are placed during a run, so that only the run tells its plan.
-  package var placesFaults: Bool { nemesis == .adaptive || hasPlacer }
+  package var placesFaults: Bool { nemesis != .random && nemesis != .scripted }
 
-  /// The kinds that only the nemesis of a preset places; nil without one.
-  package var kindsOfNemesis: [FaultKind]? { adversarialKinds ?? productionKinds }
-
-  var hasPlacer: Bool { kindsOfNemesis != nil || awaitsUnsyncedData }
-
-  /// Whether random power losses of servers wait for unsynced data; those of a whole domain keep their instant.
-  var awaitsUnsyncedData: Bool {
-    guard hasHosts, nemesis == .random, let entry = entry(of: .powerLoss) else { return false }
-    return FaultScope(of: entry.parameters.values) != .domain
+  /// The kinds that only the nemesis of a preset places; nil if the profile has no such nemesis.
+  package var kindsOfNemesis: [FaultKind]? {
+    switch nemesis {
+    case .adversarial(let kinds), .production(let kinds): kinds
+    case .random, .waitingPowerLosses, .adaptive, .scripted: nil
+    }
   }
 
+  /// Whether the profile has power losses of single nodes.
+  ///
+  /// Only those can wait for unsynced data, since the nodes of a failure domain must lose power at one instant.
+  package var hasPowerLossesOfSingleNodes: Bool {
+    entry(of: .powerLoss).map { FaultScope(of: $0.parameters.values) != .domain } ?? false
+  }
+
+  /// Whether a drawn fault is a power loss that is held back until its server has unsynced data.
   func isWaiting(_ drawn: FaultPlan.Entry, in cluster: ClusterShape) -> Bool {
-    hasHosts && drawn.fault.kind == .powerLoss && awaitsUnsyncedData
-      && drawn.fault.victims.allSatisfy(cluster.isServer)
+    switch nemesis {
+    case .waitingPowerLosses, .production:
+      drawn.fault.kind == .powerLoss && hasPowerLossesOfSingleNodes
+        && drawn.fault.victims.allSatisfy(cluster.isServer)
+    case .random, .adaptive, .scripted, .adversarial: false
+    }
   }
 
-  /// Whether an adaptive nemesis takes an entry over.
+  /// Whether the nemesis may take down more servers than `maxDown` allows, as `restart_all` asks of it.
+  var isNemesisUnbounded: Bool {
+    switch nemesis {
+    case .adaptive, .adversarial: restartsAll
+    case .random, .waitingPowerLosses, .scripted, .production: false
+    }
+  }
+
+  /// Whether a nemesis places the faults of an entry during the run, so that the seed does not draw them.
   package func isAdaptive(_ entry: Entry, in cluster: ClusterShape) -> Bool {
     if let kindsOfNemesis { return kindsOfNemesis.contains(entry.parameters.kind) }
-    return nemesis == .adaptive && FaultKind.adaptive.contains(entry.parameters.kind)
-      && isPlaceable(entry, in: cluster)
+    return nemesis == .adaptive && suitsAdaptiveNemesis(entry, in: cluster)
+  }
+
+  /// Whether an adaptive nemesis could place the faults of an entry.
+  package func suitsAdaptiveNemesis(_ entry: Entry, in cluster: ClusterShape) -> Bool {
+    FaultKind.adaptive.contains(entry.parameters.kind) && isPlaceable(entry, in: cluster)
   }
 
   /// A nemesis aims at servers and quorums, so faults of clients alone or of whole domains are not its own.

@@ -4,10 +4,10 @@ import ProtocolKit
 
 /// A fault that lasts until the next move of the nemesis.
 struct StandingFault: Sendable {
-  /// Its place in the plan.
+  /// The index of the fault's entry in the plan.
   let number: Int
-  /// The event of its beginning, and the place of that in the record.
-  var beginning: (event: EventID, place: Int)?
+  /// The event at which the fault began, and that event's index in the trace.
+  var beginning: (event: EventID, index: Int)?
 }
 
 /// What a world shows to its nemesis, and how it carries out the moves.
@@ -19,10 +19,14 @@ extension Simulator {
   package mutating func startNemesis(of profile: FaultProfile) {
     precondition(eventCount == 0 && configuration.hasTotalOrder && interventions.isEmpty)
     isWatched = true
-    if profile.hasPlacer { return startPlacer(of: profile) }
-    nemesis = Nemesis(
-      profile: profile, cluster: configuration.cluster, plan: plan, healsAt: configuration.healsAt,
-      randomness: randomness)
+    switch profile.nemesis {
+    case .adaptive:
+      nemesis = Nemesis(
+        profile: profile, cluster: configuration.cluster, plan: plan,
+        healsAt: configuration.healsAt, randomness: randomness)
+    case .waitingPowerLosses, .adversarial, .production: startPlacer(of: profile)
+    case .random, .scripted: preconditionFailure("the profile has no nemesis to start")
+    }
   }
 
   /// Shows a message that a node sends to a peer, or has received from it.
@@ -55,8 +59,8 @@ extension Simulator {
 
   /// Notes the event by which a fault has just begun.
   mutating func noteBeginning(of number: Int) {
-    guard let place = standingFaults.firstIndex(where: { $0.number == number }) else { return }
-    standingFaults[place].beginning = (current, recorder.events.count - 1)
+    guard let index = standingFaults.firstIndex(where: { $0.number == number }) else { return }
+    standingFaults[index].beginning = (current, recorder.events.count - 1)
   }
 
   private mutating func move(after actor: NodeID?, _ peer: NodeID? = nil) {
@@ -112,7 +116,7 @@ extension Simulator {
     let lasts: Nanoseconds = end - entry.begins
     plan.entries[fault.number] = FaultPlan.Entry(
       begins: entry.begins, lasts: lasts, fault: entry.fault)
-    recorder.amend(at: beginning.place, to: .fault(entry.fault, number: fault.number, lasts: lasts))
+    recorder.amend(at: beginning.index, to: .fault(entry.fault, number: fault.number, lasts: lasts))
     schedule(.faultEnds(fault.number), for: NodeID(0), at: end, cause: beginning.event)
   }
 }

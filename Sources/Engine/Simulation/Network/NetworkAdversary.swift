@@ -20,8 +20,8 @@ package enum NetworkAdversary: String, CaseIterable, Sendable {
   }
 }
 
-/// An adversary at work.
-struct Adversary: Sendable {
+/// Applies a `NetworkAdversary` to the messages of one run, and counts their types to tell which are rare.
+struct MessageDisruptor: Sendable {
   /// The delay of a message that waits until either end of its link restarts, or until the heal.
   static var untilRestart: Nanoseconds { Nanoseconds(.max) }
 

@@ -1,118 +1,123 @@
-import Determinism
 import Simulation
 
 /// A few faults in an order that is known to break storage engines or replication protocols.
+///
+/// A combination draws its variants anew each time it is played. Optional steps are mostly taken one time in two or
+/// three, so that both the plain pattern and the harder one are tried often.
 struct Combination: Sendable {
-  /// Servers by their part in the last election and the last writes; `Cast` says who they are.
-  enum Part: Sendable {
+  /// The servers that a step applies to, named by their role in replication; `TargetAssignment` says which they are.
+  enum Target: Sendable {
     case leader
-    /// The followers that make a bare majority with the leader, and those that it does not need.
-    case quorum, rest
+    /// The followers that make a bare majority with the leader.
+    case quorum
+    /// The followers that the leader does not need for a majority.
+    case rest
     case followers, all
-    /// One server, the same throughout the combination.
+    /// One server, which stays the same throughout the combination.
     case one
-    /// The server at which the last wait ended.
-    case actor
-    /// The leader or a member of the quorum, unless it is the actor.
+    /// The server whose event ended the last wait.
+    case trigger
+    /// The leader and its quorum, without the server whose event ended the last wait.
     case voters
   }
 
-  enum Blow: Sendable, Equatable {
-    /// A fault of each node; a power loss may tear a write.
+  /// A fault without its victims and times, which `CombinationFaultBuilder` supplies.
+  enum FaultTemplate: Sendable, Equatable {
+    /// A fault of this kind at each target; a power loss may also tear a write.
     case fault(FaultKind)
-    /// Separates the nodes from the other servers: by a partition, in one direction only, or by a clog.
-    case isolate, mute, deafen, delay
-    /// Separates them from the leader only, or from the clients only.
-    case cutFromLeader, cutFromClients
-    /// An operator action on one of the nodes, and one that adds or removes a member.
-    case action, memberChange
+    /// A partition between the targets and the other servers.
+    case isolate
+    /// A one-way partition that drops what the targets send to the other servers.
+    case mute
+    /// A one-way partition that drops what the other servers send to the targets.
+    case deafen
+    /// A clog, which holds back the traffic between the targets and the other servers.
+    case delay
+    /// A partition between the targets and the leader only.
+    case cutFromLeader
+    /// A partition or a clog between the targets and the clients only.
+    case cutFromClients
+    /// An operator action, such as a compaction, on one of the targets.
+    case action
+    /// An operator action that adds or removes a member.
+    case memberChange
 
-    static let kill: Blow = .fault(.crash)
-    static let powerLoss: Blow = .fault(.powerLoss)
-    static let stall: Blow = .fault(.stalledDisk)
-    static let pause: Blow = .fault(.pause)
+    static let kill: FaultTemplate = .fault(.crash)
+    static let powerLoss: FaultTemplate = .fault(.powerLoss)
+    static let stall: FaultTemplate = .fault(.stalledDisk)
+    static let pause: FaultTemplate = .fault(.pause)
   }
 
+  /// The event that a step waits for at its target servers.
   enum Cue: Sendable, Equatable {
-    /// So many fresh writes are acknowledged through the servers.
+    /// This many writes are acknowledged that were sent after the last fault began or ended.
     case writes(Int)
-    /// The next acknowledgement, even of a write that was under way.
+    /// A write is acknowledged, even one that was sent before the last fault.
     case anyWrite
-    /// A disk has unsynced data, or has changed at all; rare states are preferred.
-    case unsynced, diskChange
-    /// So many changes or syncs.
+    /// A disk has unsynced data; rare disk states are preferred.
+    case unsynced
+    /// A disk changes or syncs; rare disk states are preferred.
+    case diskChange
+    /// The disks change or sync this many times.
     case diskSteps(Int)
-    /// So many rare log lines or disk states.
+    /// This many rare log lines or rare disk states occur.
     case rareEvents(Int)
     case diskError, election
     /// All of the servers are ready.
     case ready
-    /// Nothing but the limit.
+    /// No event ends the wait, so it lasts until its limit.
     case time
   }
 
-  /// How long a wait may take; the combination goes on either way.
+  /// How long a step waits at most; the combination goes on even if the cue never comes.
+  ///
+  /// `WaitLimits` has the durations.
   enum Limit: Sendable {
-    /// As long as a few writes take, and about a third of that.
-    case brief, moment
-    /// As long as a failover takes; `failover` also learns from how long this one did.
-    case long, failover
+    /// About as long as a few writes take.
+    case brief
+    /// About a third of `brief`.
+    case veryBrief
+    /// Up to half of the limit for a failover.
+    case long
+    /// Long enough for a failover; how long this wait takes adjusts the limit for later ones.
+    case failover
     /// Up to a third of the chaos phase, to outlast sessions and leases.
     case lease
-    /// At least a quarter of it, to outlast a failover and then a lease.
+    /// At least a quarter of the chaos phase, to outlast a failover and then a lease.
     case longLease
     /// Long enough for clients to give up on a server that lost power.
     case service
   }
 
+  /// One instruction of a combination.
   enum Step: Sendable {
-    /// Begins a fault that lasts until `end`, or until the combination is over.
-    case hold(Blow, Part)
-    /// A fault of some milliseconds, too short for a failure detector.
-    case flash(Blow, Part)
-    case end(Part)
-    /// Ends the pauses, and nothing else.
+    /// Begins a fault that lasts until an `end` step, or until the combination is over.
+    case hold(FaultTemplate, Target)
+    /// Injects a fault of a few milliseconds, which is too short for a failure detector to notice.
+    case flash(FaultTemplate, Target)
+    /// Ends the held faults whose servers all belong to the target.
+    case end(Target)
+    /// Ends the held pauses, and leaves the other held faults in place.
     case resume
-    case wait(Cue, Part, Limit)
-    /// Casts the parts anew, with the actor as the leader.
+    case wait(Cue, Target, Limit)
+    /// Treats the server whose event ended the last wait as the new leader.
     case promote
     /// Kills the servers whose recovery takes much longer than the boot did, as an operator would.
     case killStuck
   }
 
   let name: String
-  /// Its weight among several servers, and on a single one.
+  /// How often the combination is chosen relative to the others, with several servers and with a single one.
+  ///
+  /// A weight of zero rules it out. A higher weight finds the bugs of its pattern sooner, and those of all others
+  /// later.
   let weights: (cluster: UInt64, single: UInt64)
-  /// What the scenario must allow.
-  let needs: [Blow]
-  /// A server may stop serving after a disk error, so such a combination always gets to its closing restart.
+  /// The faults that the scenario must allow, or else the combination is never chosen.
+  let needs: [FaultTemplate]
+  /// Whether the combination injects a disk error.
+  ///
+  /// A server may stop serving after one, so such a combination always runs to its closing restart.
   var isDiskError: Bool = false
+  /// Draws the steps for one play of the combination.
   let steps: @Sendable (Dice) -> [Step]
-}
-
-/// The choices of one combination.
-final class Dice {
-  private let draw: Draw
-  private var count: UInt64 = 0
-
-  init(_ draw: Draw) {
-    self.draw = draw
-  }
-
-  func next() -> Draw {
-    count += 1
-    return draw.purpose(count)
-  }
-
-  func pick<Option>(_ options: Option...) -> Option {
-    options[Int(next().below(UInt64(options.count)))]
-  }
-
-  /// The steps in one of so many cases, and otherwise none.
-  func once(in cases: UInt64, _ steps: Combination.Step...) -> [Combination.Step] {
-    next().below(cases) == 0 ? steps : []
-  }
-
-  var restart: Combination.Blow { pick(.powerLoss, .powerLoss, .kill) }
-  var fewWrites: Combination.Cue { .writes(pick(1, 1, 2, 3)) }
 }

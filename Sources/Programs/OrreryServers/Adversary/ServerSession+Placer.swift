@@ -1,17 +1,19 @@
 import Simulation
 
 extension ServerSession: PlacingHosts {
+  /// Creates the nemesis that the scenario has chosen, and has the cluster report to that nemesis's monitor.
   func makePlacer(for scope: PlacerScope) -> any FaultPlacer {
-    let lookout: Lookout = Lookout(
+    let monitor: ClusterMonitor = ClusterMonitor(
       serverCount: scope.cluster.serverCount, nodeCount: scope.cluster.nodeCount,
       hasDrivers: clients is DriverPool)
-    cluster.lookout = lookout
-    guard scope.profile.adversarialKinds == nil else {
-      return Adversary(in: cluster, watchedBy: lookout, within: scope)
+    cluster.monitor = monitor
+    switch scope.profile.nemesis {
+    case .adversarial: return AdversarialNemesis(in: cluster, watchedBy: monitor, within: scope)
+    case .production(let kinds):
+      return ProductionNemesis(placing: kinds, in: cluster, watchedBy: monitor, within: scope)
+    case .waitingPowerLosses:
+      return WaitingPowerLosses(in: cluster, watchedBy: monitor, within: scope)
+    case .random, .adaptive, .scripted: preconditionFailure("this nemesis needs no placer")
     }
-    let losses: WaitingPowerLosses = WaitingPowerLosses(
-      in: cluster, watchedBy: lookout, within: scope)
-    guard scope.profile.productionKinds != nil else { return losses }
-    return ProductionNemesis(in: cluster, with: losses, within: scope)
   }
 }

@@ -2,22 +2,27 @@ import Determinism
 import OrreryTCP
 import ProtocolKit
 
-/// Which nodes call which, as far as the traffic of a run has shown.
+/// Records which nodes call which, as far as the traffic of a run has shown.
 struct CallGraph {
+  /// A caller's use of one TCP port of a server, over any number of connections.
   struct Link: Equatable {
     let caller: NodeID
     let server: NodeID
     let port: UInt16
   }
 
+  /// Linux gives outgoing connections ports from this one on, so a lower port is taken to be a server's.
   private static let firstEphemeralPort: UInt16 = 32_768
+  /// How many links are recorded, which bounds the cost of searching them for each segment.
   private static let mostLinks: Int = 1_024
 
   private(set) var links: [Link] = []
+  /// The links on which a request of HTTP/1 has been seen.
   private(set) var httpLinks: [Link] = []
+  /// The nodes that have sent a UDP datagram, or been sent one.
   private(set) var datagramUsers: [NodeID] = []
 
-  /// Takes in a segment; returns its link, unless it is a datagram or nothing tells which end is the server.
+  /// Records a segment and returns its link; nil for a datagram, or if nothing tells which end is the server.
   mutating func link(of segment: Segment, from sender: NodeID) -> Link? {
     let recipient: NodeID = segment.recipient
     guard segment.kind.hasPorts else { return nil }
@@ -44,9 +49,10 @@ struct CallGraph {
 
   func isCalled(_ node: NodeID) -> Bool { links.contains { $0.server == node } }
 
-  /// Whether a role is there to be called, as a database or a broker is; any other is an application.
+  /// Whether a role is called by other roles and calls none, as a database or a broker; any other role is an
+  /// application.
   ///
-  /// One that serves HTTP to the clients alone is the application under test.
+  /// A role that only serves HTTP to the clients is the application under test, and so no dependency.
   func isDependency(_ role: Int, in cluster: Cluster) -> Bool {
     let outer: [Link] = links.filter { cluster[$0.caller].role != cluster[$0.server].role }
     return !outer.contains { cluster[$0.caller].role == role }

@@ -2,113 +2,154 @@ import Determinism
 import ProtocolKit
 import Simulation
 
-/// The nemesis of the preset `production`: each kind comes at its rate, at random times or aimed at a `Moment`.
+/// The nemesis of the preset `production`: each kind of fault comes at its rate, at random times or aimed at an
+/// `InjectionPoint`.
 ///
-/// One thread runs it.
+/// Only the thread of its run calls it.
 final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
-  /// The kinds whose instant matters; lost replies, HTTP faults and power losses wait for theirs.
+  /// The kinds that are aimed at injection points, since their exact instant matters.
+  ///
+  /// Lost replies, HTTP faults and power losses are not listed, because they wait for a suitable instant by themselves.
   private static let aimed: [FaultKind] = [
     .crash, .gracefulStop, .processKill, .processPause, .pause, .cut, .connectionReset,
     .connectionDrop, .fullDisk, .stalledDisk, .descriptorExhaustion,
   ]
-  /// How much likelier a kill is while a child is at work; the application goes on, so that costs no start.
+  /// How many times likelier a process kill is while a child process is at work.
+  ///
+  /// The application survives such a kill, so it costs no restart.
   private static let childKills: Int64 = 4
-  /// How many handlers may run during an outage; programs that are busy all through it make it dear.
+  /// How many steps the programs may take during an outage before it ends early; programs that stay busy for minutes
+  /// cost much real time.
   private static let outageBudget: Int = 100_000
+  /// The preset's times are meant for a chaos phase of at least this length, and shrink in proportion in a shorter one.
+  private static let longestTimeScale: Nanoseconds = .seconds(60)
+  /// How many chances for a fault at a random time one `timeScale` has.
+  ///
+  /// That is four a second, far more than the rate of any kind; more would cost wake-ups.
+  private static let ticksPerTimeScale: Int64 = 240
+  /// One injection point stands for at most 1/12 of `timeScale`, or 5 s.
+  ///
+  /// That is the shortest mean interval of any kind, so no point is worth more than one fault of a kind.
+  private static let longestShareDivisor: Int64 = 12
+  /// Of a kind that can be aimed, this many faults in four are.
+  ///
+  /// The rest come at random times, and so reach states that no injection point marks.
+  private static let aimedQuarters: Int64 = 3
+  /// While a fault blocks the programs, only one in this many further blocking faults is kept, since little happens
+  /// that they could hit.
+  private static let overlapOdds: UInt64 = 4
+  /// An outage ends 1/12 of `timeScale` before the chaos phase does, so that the recovery begins before the heal.
+  private static let outageMarginDivisor: Int64 = 12
+  /// An outage lasts at least 1/6 of `timeScale`, or 10 s, however costly it is, so that it still outlasts short
+  /// timeouts.
+  private static let shortestOutageDivisor: Int64 = 6
 
   private let targets: Targets
-  private let incidents: Incidents
+  private let builder: ProductionFaultBuilder
   private let powerLosses: WaitingPowerLosses
   private let dice: Dice
-  /// With the mean time between two faults of each.
+  /// The kinds that this nemesis places, each with the mean time between two of its faults.
   private let kinds: [(kind: FaultKind, every: Nanoseconds)]
-  private let minute: Nanoseconds
+  /// The duration from which the nemesis derives its own times: one minute, or the chaos phase if that is shorter.
+  private let timeScale: Nanoseconds
   private var mix: RunMix
-  private var shares: MomentShares
-  private var fallout: Fallout = Fallout()
+  private var shares: InjectionPointShares
+  private var exitTracker: ExitTracker = ExitTracker()
+  /// The time of the next chance for a fault that is not aimed.
   private var nextTick: Instant = .start
+  /// The time by which the last placed fault has begun; no other is placed until then.
   private var settled: Instant = .start
+  /// Whether the run is to have an outage that has not begun yet.
   private var isOutageDue: Bool
+  /// The outage under way: its index in the plan, its start, and how many steps the programs have taken since.
   private var outage: (number: Int, since: Instant, handlers: Int)?
 
-  init(in cluster: Cluster, with powerLosses: WaitingPowerLosses, within scope: PlacerScope) {
-    let watch: MomentWatch = MomentWatch(nodeCount: scope.cluster.nodeCount)
-    cluster.lookout?.moments = watch
-    self.powerLosses = powerLosses
+  init(
+    placing placed: [FaultKind], in cluster: Cluster, watchedBy monitor: ClusterMonitor,
+    within scope: PlacerScope
+  ) {
+    let activity: ActivityMonitor = ActivityMonitor(nodeCount: scope.cluster.nodeCount)
+    monitor.activityMonitor = activity
+    powerLosses = WaitingPowerLosses(in: cluster, watchedBy: monitor, within: scope)
     dice = Dice(scope.draw.purpose(0))
-    targets = Targets(cluster: cluster, watch: watch, scope: scope)
-    incidents = Incidents(targets: targets, dice: dice)
-    kinds = (scope.profile.productionKinds ?? []).compactMap { kind in
+    targets = Targets(cluster: cluster, activity: activity, scope: scope)
+    builder = ProductionFaultBuilder(targets: targets, dice: dice)
+    kinds = placed.compactMap { kind in
       scope.entry(of: kind).map { (kind, $0.rhythm.every) }
     }
-    minute = min(scope.span, .seconds(60))
-    mix = RunMix(within: scope, minute: minute, by: dice)
-    shares = MomentShares(longest: minute / 12)
+    timeScale = min(scope.span, Self.longestTimeScale)
+    mix = RunMix(within: scope, timeScale: timeScale, by: dice)
+    shares = InjectionPointShares(longest: timeScale / Self.longestShareDivisor)
     isOutageDue = mix.mix == .outage
   }
 
   private var cluster: Cluster { targets.cluster }
   private var scope: PlacerScope { targets.scope }
   /// The mean time between two chances for a fault that is not aimed.
-  private var tick: Nanoseconds { max(minute / 240, .microseconds(1)) }
+  private var tick: Nanoseconds { max(timeScale / Self.ticksPerTimeScale, .microseconds(1)) }
 
   func place(at now: Instant, in plan: FaultPlan) -> Placement? {
-    let moments: [Moment] = targets.watch.takeMoments()
+    let points: [InjectionPoint] = targets.activity.takePoints()
     guard cluster.started != nil, !cluster.isOver else { return nil }
     if let loss = powerLosses.place(at: now, in: plan) {
-      fallout.note(loss.entries, addedTo: plan)
+      exitTracker.note(loss.entries, addedTo: plan)
       return loss
     }
+    // A fault and the reset that may follow it must both begin before the heal.
     guard now + Placement.delay * 3 < scope.healsAt else { return nil }
     var placement: Placement = Placement()
     if now >= nextTick {
       let applications: [HostedNode] = cluster.servers.filter { !targets.isDependency($0) }
-      fallout.watch(applications.filter { mix.spares($0, among: targets, at: now) }, at: now)
-      placement.ended = fallout.endCrashLoop(among: targets, at: now)
+      exitTracker.noteExits(
+        among: applications.filter { mix.spares($0, among: targets, at: now) }, at: now)
+      placement.ended = exitTracker.endCrashLoop(among: targets, at: now)
     }
-    for moment in moments where now < mix.period.upperBound {
-      let share: Nanoseconds = shares.share(of: moment, at: now)
-      placement.entries += strike(at: moment, standingFor: share, now: now, in: plan)
+    for point in points where now < mix.period.upperBound {
+      let share: Nanoseconds = shares.share(of: point, at: now)
+      placement.entries += drawFault(at: point, standingFor: share, now: now, in: plan)
     }
     if now >= nextTick, now < mix.period.upperBound || isOutageDue {
-      placement.entries += strike(at: nil, standingFor: tick, now: now, in: plan)
+      placement.entries += drawFault(at: nil, standingFor: tick, now: now, in: plan)
       if now >= mix.period.upperBound, isOutageDue {
         placement.entries = beginOutage(now, in: plan)
       }
       nextTick = now + dice.next().between(tick / 2, tick * 3 / 2)
       placement.wake = nextTick
     }
-    if outage == nil { fallout.note(placement.entries, addedTo: plan) }
+    if outage == nil { exitTracker.note(placement.entries, addedTo: plan) }
     placement.ended += endCostlyOutage(at: now)
     return placement
   }
 
-  /// Of a kind that can be aimed, three faults in four are.
-  private func strike(
-    at moment: Moment?, standingFor time: Nanoseconds, now: Instant, in plan: FaultPlan
+  /// Draws whether a fault begins now, and returns its entries.
+  ///
+  /// Each kind gets the chance that it would have in `time` at its rate. `point` is nil for a chance at a random time.
+  private func drawFault(
+    at point: InjectionPoint?, standingFor time: Nanoseconds, now: Instant, in plan: FaultPlan
   )
     -> [FaultPlan.Entry]
   {
     guard mix.period.contains(now), now > settled, time > .zero else { return [] }
     for (kind, every) in kinds {
-      let aimedQuarters: Int64 = Self.aimed.contains(kind) ? 3 : 0
-      let part: Nanoseconds = time * (moment == nil ? 4 - aimedQuarters : aimedQuarters) / 4
+      let aimedQuarters: Int64 = Self.aimed.contains(kind) ? Self.aimedQuarters : 0
+      let part: Nanoseconds = time * (point == nil ? 4 - aimedQuarters : aimedQuarters) / 4
       // The first draw is for the greatest intensity, since the true one is dearer to compute.
       let (usual, most): (UInt64, UInt64) = RunMix.intensities
       guard dice.next().between(.zero, every) < part * Int64(most / usual),
         dice.next().below(most) < intensity(of: kind),
-        let victim = victim(of: kind, at: moment, now: now),
-        !isBlocked(kind, at: now, in: plan) || dice.next().below(4) == 0
+        let victim = victim(of: kind, at: point, now: now),
+        !isBlocked(kind, at: now, in: plan) || dice.next().below(Self.overlapOdds) == 0
       else { continue }
-      return entries(of: kind, at: victim, on: moment?.link, now: now, in: plan)
+      return entries(of: kind, at: victim, on: point?.link, now: now, in: plan)
     }
-    return moment.map { killChild(of: cluster[$0.node], within: time, now: now, in: plan) } ?? []
+    return point.map { killChild(of: cluster[$0.node], within: time, now: now, in: plan) } ?? []
   }
 
   private func intensity(of kind: FaultKind) -> UInt64 {
-    fallout.damped(mix.intensity(of: kind, among: targets), of: kind)
+    exitTracker.damped(mix.intensity(of: kind, among: targets), of: kind)
   }
 
+  /// Draws whether a child process of a node is killed while it is at work, and returns the entries for that.
   private func killChild(
     of node: HostedNode, within time: Nanoseconds, now: Instant, in plan: FaultPlan
   ) -> [FaultPlan.Entry] {
@@ -120,9 +161,12 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
     return entries(of: .processKill, at: node, on: nil, now: now, in: plan)
   }
 
-  /// Nil as often as it takes to give the best candidate its weight's part of the rate.
-  private func victim(of kind: FaultKind, at moment: Moment?, now: Instant) -> HostedNode? {
-    let involved: [NodeID]? = moment.map { $0.link.map { [$0.caller, $0.server] } ?? [$0.node] }
+  /// Draws the node that a fault hits, by the weights of the candidates; nil if the fault is to be dropped.
+  ///
+  /// A fault is dropped by chance if even the best candidate has less than the full weight, which lowers the kind's
+  /// rate in that proportion.
+  private func victim(of kind: FaultKind, at point: InjectionPoint?, now: Instant) -> HostedNode? {
+    let involved: [NodeID]? = point.map { $0.link.map { [$0.caller, $0.server] } ?? [$0.node] }
     let nodes: [HostedNode] = involved?.map { cluster[$0] } ?? cluster.nodes
     let weights: [UInt64] = nodes.map {
       isSpared($0, from: kind, at: now) ? 0 : targets.weight(of: kind, at: $0)
@@ -135,6 +179,7 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
     Targets.restarts.contains(kind) && mix.spares(node, among: targets, at: now)
   }
 
+  /// Whether a kind would block programs while another fault already blocks one or keeps a node down.
   private func isBlocked(_ kind: FaultKind, at now: Instant, in plan: FaultPlan) -> Bool {
     Targets.blocking.contains(kind)
       && plan.entries.contains {
@@ -143,13 +188,16 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
       }
   }
 
+  /// The admitted entries for a fault at its victim.
+  ///
+  /// A server's power loss is handed to `powerLosses`, and has no entry yet.
   private func entries(
     of kind: FaultKind, at victim: HostedNode, on link: CallGraph.Link?, now: Instant,
     in plan: FaultPlan
   ) -> [FaultPlan.Entry] {
     let begins: Instant = now + Placement.delay
     // A rolling fault is drawn for all servers.
-    let entries: [FaultPlan.Entry] = incidents.entries(of: kind, at: victim, on: link, from: begins)
+    let entries: [FaultPlan.Entry] = builder.entries(of: kind, at: victim, on: link, from: begins)
       .filter { entry in
         let victims: [HostedNode] = kind == .cut ? [] : entry.fault.victims.map { cluster[$0] }
         return admits(entry, in: plan)
@@ -165,29 +213,31 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
       return []
     }
     guard mix.mix != .oneFault else { return entries }
-    return entries + incidents.reconnect(after: kind, at: victim, from: settled)
+    return entries + builder.reconnect(after: kind, at: victim, from: settled)
   }
 
   private func admits(_ entry: FaultPlan.Entry, in plan: FaultPlan) -> Bool {
     let others: [FaultPlan.Entry] = plan.happening.map(\.entry) + powerLosses.pending
     return scope.admits(entry, beside: others, isExempt: false)
-      && Incidents.keepsClockInBounds(entry, after: others)
+      && ProductionFaultBuilder.keepsClockInBounds(entry, after: others)
   }
 
-  /// It is tried again at the next tick if `max_down` forbids it.
+  /// Returns the entry of the run's outage; empty if `max_down` forbids it now, and then the next tick tries again.
   private func beginOutage(_ now: Instant, in plan: FaultPlan) -> [FaultPlan.Entry] {
     let begins: Instant = now + Placement.delay
-    let lasts: Nanoseconds = scope.span - (begins - .start) - minute / 12
-    guard lasts > .zero, let fault = incidents.outage(among: kinds.map(\.kind)) else { return [] }
+    let lasts: Nanoseconds = scope.span - (begins - .start) - timeScale / Self.outageMarginDivisor
+    guard lasts > .zero, let fault = builder.outage(among: kinds.map(\.kind)) else { return [] }
     let entry: FaultPlan.Entry = FaultPlan.Entry(begins: begins, lasts: lasts, fault: fault)
     guard admits(entry, in: plan) else { return [] }
     (isOutageDue, outage) = (false, (plan.entries.count, begins, 0))
     return [entry]
   }
 
+  /// Counts a step of the outage, and returns the outage's index in the plan if it is to end early.
   private func endCostlyOutage(at now: Instant) -> [Int] {
     outage?.handlers += 1
-    guard let (number, since, handlers) = outage, now - since > minute / 6,
+    guard let (number, since, handlers) = outage,
+      now - since > timeScale / Self.shortestOutageDivisor,
       handlers > Self.outageBudget || cluster.nodes.contains(where: { $0.isInRetryStorm })
     else { return [] }
     outage = nil

@@ -4,50 +4,52 @@ import ProtocolKit
 import Simulation
 import Supervisor
 
-/// Fits the preset `production` to the programs: how well each kind of fault suits each node at present.
+/// Fits the preset `production` to the programs: it says how well each kind of fault suits each node at present.
 struct Targets {
-  /// The weight of a node that gets a kind at its full rate.
+  /// The weight of a node that gets a kind at its full rate; the value leaves room for half and a quarter of that rate.
   static let full: UInt64 = 4
-  /// The kinds after which a program has forgotten what was stuck.
+  /// The kinds that restart a process, which thereby forgets whatever was stuck.
   static let restarts: [FaultKind] = [
     .crash, .powerLoss, .gracefulStop, .processKill, .deployment, .rollingRestart, .rollingUpgrade,
   ]
-  /// While one of these lasts, little happens that another could hit.
+  /// The kinds that block a program's work, so that little happens meanwhile which another fault could hit.
   static let blocking: [FaultKind] = [
     .cut, .pause, .processPause, .dnsFailure, .connectionLimit, .fullDisk, .stalledDisk,
     .descriptorExhaustion,
   ]
   static let ofHTTP: [FaultKind] = [.httpError, .httpDelay, .httpTruncation]
+  /// The kinds that may hit a mock of an outside service: those of the network and of HTTP.
   private static let ofMocks: [FaultKind] =
     ofHTTP + [.lostReply, .connectionReset, .connectionDrop, .connectionLimit, .cut, .throttle]
 
   let cluster: Cluster
-  let watch: MomentWatch
+  let activity: ActivityMonitor
   let scope: PlacerScope
 
+  /// Whether a node is a mock, or belongs to a role that is only called, such as a database.
   func isDependency(_ node: HostedNode) -> Bool {
-    node.program.isMock || watch.graph.isDependency(node.role, in: cluster)
+    node.program.isMock || activity.graph.isDependency(node.role, in: cluster)
   }
 
-  /// Whether the scenario lets a kind hit a node, and the node has a part in the run.
+  /// Whether the scenario lets a kind hit a node, and the node still takes part in the run.
   func allows(_ kind: FaultKind, at node: HostedNode) -> Bool {
     scope.entry(of: kind)?.victims.contains(node.id) == true && !node.isGone && !node.isDoneJob
       && node.state != .finished && !node.isSpare && !isBuiltInDriver(node)
       && (!node.program.isMock || Self.ofMocks.contains(kind))
   }
 
-  /// Zero if the kind cannot apply.
+  /// How well a kind suits a node now, from zero if it cannot apply up to `full`.
   func weight(of kind: FaultKind, at node: HostedNode) -> UInt64 {
     guard allows(kind, at: node), node.hasProgram || node.faults.isStopping else { return 0 }
-    let graph: CallGraph = watch.graph
+    let graph: CallGraph = activity.graph
     // The bugs are sought in applications, and a database is slow to start.
     let usual: UInt64 = isDependency(node) && !isOnlyReplicas ? Self.full / 2 : Self.full
     switch kind {
     case .deployment: return node.canOverlap && !isDependency(node) ? Self.full : 0
     case .gracefulStop: return node.faults.isStopping ? 0 : usual
-    case .fullDisk: return watch.writers.contains(node.id) && !hasStrayData(node) ? usual : 0
+    case .fullDisk: return activity.writers.contains(node.id) && !hasStrayData(node) ? usual : 0
     case .powerLoss: return hasStrayData(node) ? 0 : usual
-    case .stalledDisk: return watch.syncers.contains(node.id) ? Self.full : 0
+    case .stalledDisk: return activity.syncers.contains(node.id) ? Self.full : 0
     case .datagramLoss: return graph.datagramUsers.contains(node.id) ? Self.full : 0
     case .httpError, .httpDelay, .httpTruncation:
       return httpCallers(of: node).isEmpty && !node.program.isMock ? 0 : Self.full
@@ -64,7 +66,7 @@ struct Targets {
     }
   }
 
-  /// Whether a worker of an application's pool has just been given something to do.
+  /// Whether a child process of an application, such as a worker of a pool, has just been given something to do.
   func hasChildAtWork(_ node: HostedNode) -> Bool {
     node.state == .ready && !isDependency(node) && node.host.processes.contains(where: \.isAtWork)
   }
@@ -74,22 +76,28 @@ struct Targets {
     cluster.servers.count > 1 && cluster.servers.allSatisfy { $0.role == cluster.servers[0].role }
   }
 
-  /// A test would take an injected error for its server's own; a mock's callers speak TLS, and may be yet to come.
+  /// The nodes whose HTTP requests to a node may get faults.
+  ///
+  /// A test program is left out, since it would take an injected error for its server's own. For a mock, any other
+  /// program counts, since its callers may speak TLS or may not have called yet.
   func httpCallers(of node: HostedNode) -> [NodeID] {
     cluster.nodes.filter { caller in
       !isTest(caller) && !isBuiltInDriver(caller)
         && (node.program.isMock
           ? !caller.program.isMock
-          : watch.graph.httpLinks.contains { $0.caller == caller.id && $0.server == node.id })
+          : activity.graph.httpLinks.contains { $0.caller == caller.id && $0.server == node.id })
     }.map { $0.id }
   }
 
-  /// The built-in driver has no retry, and no bug to find.
+  /// The weight for a fault of some links: low if only the built-in driver uses them, since that never retries and is
+  /// not under test.
   private func weight(of links: [CallGraph.Link]) -> UInt64 {
     links.map { isBuiltInDriver(cluster[$0.caller]) ? 1 : Self.full }.max() ?? 0
   }
 
-  /// A disk fault would leave the run undecided; for a dependency that is wanted, since its disk is misplaced.
+  /// Whether an application keeps data outside its simulated disk, so that a disk fault would leave the run undecided.
+  ///
+  /// A dependency is not exempted, since the undecided run tells the user that its data directory is misplaced.
   private func hasStrayData(_ node: HostedNode) -> Bool {
     node.habits.localState.hasStrayData && !isDependency(node)
   }

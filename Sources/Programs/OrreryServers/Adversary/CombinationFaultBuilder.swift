@@ -3,39 +3,59 @@ import ProtocolKit
 import Simulation
 import Supervisor
 
-/// Turns blows into entries of the plan, as far as the scenario allows them.
-struct Striker {
-  typealias Blow = Combination.Blow
+/// Turns the fault templates of a combination into entries of the plan, as far as the scenario allows them.
+struct CombinationFaultBuilder {
+  typealias FaultTemplate = Combination.FaultTemplate
+
+  /// Whether an isolation also cuts the clients off, which one in five does.
+  ///
+  /// Clients that follow the leader move to the majority only if they lose the minority, but only clients that stay can
+  /// see a deposed leader's stale answers.
+  private static let isolatesFromClients: [Bool] = [true, false, false, false, false]
+  /// The length of an operator action's plan entry.
+  ///
+  /// It hardly matters, since the command runs on after the entry has ended.
+  private static let actionLength: Nanoseconds = .milliseconds(10)
+  /// A brief fault lasts between the shortest length of its kind and this many times as long.
+  ///
+  /// With the preset's defaults that is 5 to 30 ms, too short for a failure detector.
+  private static let briefSpread: Int64 = 6
+  /// Whether a power loss that could tear a write does so.
+  ///
+  /// One in three does, since a torn write may stop the recovery and hide other bugs.
+  private static let tearsWrite: [Bool] = [true, false, false]
 
   let cluster: Cluster
-  let lookout: Lookout
+  let monitor: ClusterMonitor
   let scope: PlacerScope
 
-  init(in cluster: Cluster, watchedBy lookout: Lookout, within scope: PlacerScope) {
-    (self.cluster, self.lookout, self.scope) = (cluster, lookout, scope)
+  init(in cluster: Cluster, watchedBy monitor: ClusterMonitor, within scope: PlacerScope) {
+    (self.cluster, self.monitor, self.scope) = (cluster, monitor, scope)
   }
 
-  func allows(_ blow: Blow, at nodes: [NodeID]) -> Bool {
-    switch blow {
+  /// Whether the scenario permits a template's fault at one of these nodes at least.
+  func allows(_ template: FaultTemplate, at nodes: [NodeID]) -> Bool {
+    switch template {
     case .fault(let kind): scope.entry(of: kind)?.victims.contains(where: nodes.contains) == true
     case .isolate, .mute, .deafen, .delay, .cutFromLeader, .cutFromClients:
       scope.entry(of: .cut) != nil || scope.entry(of: .clog) != nil
-    case .action, .memberChange: nodes.contains { !actions(for: blow, on: $0).isEmpty }
+    case .action, .memberChange: nodes.contains { !actions(for: template, on: $0).isEmpty }
     }
   }
 
-  /// A fault is not spent on a server that is down, unless it `isForced`.
+  /// The faults that a template stands for at some nodes.
+  ///
+  /// A server that is down gets none, unless `isForced` is set.
   func faults(
-    _ blow: Blow, at nodes: [NodeID], leader: [NodeID], isForced: Bool, by dice: Dice
+    _ template: FaultTemplate, at nodes: [NodeID], leader: [NodeID], isForced: Bool, by dice: Dice
   ) -> [Fault] {
     let others: [NodeID] = scope.cluster.servers.filter { !nodes.contains($0) }
-    switch blow {
+    switch template {
     case .fault(let kind):
       return nodes.filter { isForced || cluster[$0].hasProgram || cluster[$0].faults.isStopping }
         .flatMap { faults(kind, at: $0, isForced: isForced, by: dice) }
     case .isolate:
-      // Clients that follow the leader move to the majority only if they lose the minority.
-      let clients: [NodeID] = dice.pick(scope.cluster.clients, [], [], [], [])
+      let clients: [NodeID] = dice.pick(from: Self.isolatesFromClients) ? scope.cluster.clients : []
       return separation(.cut, of: nodes, from: others + clients)
     case .mute: return separation(.cut, of: nodes, from: others, isOneWay: true)
     case .deafen: return separation(.cut, of: others, from: nodes, isOneWay: true)
@@ -45,7 +65,7 @@ struct Striker {
       return separation(dice.pick(.cut, .clog), of: nodes, from: scope.cluster.clients)
     case .action, .memberChange:
       guard let node = dice.next().element(of: nodes.filter { cluster[$0].state == .ready }),
-        let action = dice.next().element(of: actions(for: blow, on: node))
+        let action = dice.next().element(of: actions(for: template, on: node))
       else { return [] }
       return [
         scope.fault(.command, with: [("node", .node(node)), ("command", .names(action.words))])
@@ -53,7 +73,10 @@ struct Striker {
     }
   }
 
-  /// The faults begin a nanosecond apart, in their order, and last as long as `lasts` allows unless they are brief.
+  /// Gives faults their times, and drops those that `max_down` or `assumes` forbids.
+  ///
+  /// The faults begin a nanosecond apart, in their order. Unless they are brief, they last as long as their kind's
+  /// `lasts` allows.
   func entries(
     of faults: [Fault], isBrief: Bool, at now: Instant, in plan: FaultPlan, by dice: Dice
   )
@@ -63,13 +86,13 @@ struct Striker {
     return faults.reduce(into: []) { entries, fault in
       let begins: Instant = (entries.last?.begins ?? now) + Placement.delay
       let rhythm: FaultProfile.Rhythm? = scope.entry(of: fault.kind)?.rhythm
-      // An action has no rhythm, and runs on after its fault has ended.
-      var lasts: Nanoseconds = min(rhythm?.longest ?? .milliseconds(10), scope.healsAt - begins)
+      // An operator action has no rhythm.
+      var lasts: Nanoseconds = min(rhythm?.longest ?? Self.actionLength, scope.healsAt - begins)
       if fault.kind == .tornWrite {
-        // It is meant only for the power loss that follows it.
+        // A torn write is meant only for the power loss that follows it.
         lasts = Placement.delay * 2
       } else if isBrief, let shortest = rhythm?.shortest {
-        lasts = min(lasts, dice.next().between(shortest, shortest * 6))
+        lasts = min(lasts, dice.next().between(shortest, shortest * Self.briefSpread))
       }
       let entry: FaultPlan.Entry = FaultPlan.Entry(begins: begins, lasts: lasts, fault: fault)
       if scope.admits(entry, beside: others + entries, isExempt: scope.profile.restartsAll) {
@@ -78,14 +101,16 @@ struct Striker {
     }
   }
 
-  /// A kill and a power loss stand in for each other.
+  /// The fault of one kind at one node, perhaps after a torn write.
+  ///
+  /// If the scenario lacks kills or power losses, the other of the two takes its place.
   private func faults(_ wanted: FaultKind, at node: NodeID, isForced: Bool, by dice: Dice)
     -> [Fault]
   {
     // After a kill, most servers serve unsynced records from the page cache until their next sync. No write that
     // they have acknowledged is at stake, so they keep their power until then.
     let isSpared: Bool =
-      !isForced && lookout.killed.contains { $0.id == node && $0.state == .ready }
+      !isForced && monitor.killed.contains { $0.id == node && $0.state == .ready }
     let kinds: [FaultKind] =
       switch wanted {
       case .crash, .powerLoss: isSpared ? [.crash] : [wanted, .crash, .powerLoss]
@@ -97,14 +122,16 @@ struct Striker {
     guard let fault = kinds.compactMap({ scope.fault($0, at: node, by: draw) }).first else {
       return []
     }
-    if [.crash, .gracefulStop].contains(fault.kind) { lookout.killed.append(cluster[node]) }
-    guard fault.kind == .powerLoss, lookout.disks[node.denseIndex]?.canTear == true,
-      dice.pick(true, false, false), let tear = scope.fault(.tornWrite, at: node, by: draw)
+    if [.crash, .gracefulStop].contains(fault.kind) { monitor.killed.append(cluster[node]) }
+    guard fault.kind == .powerLoss, monitor.disks[node.denseIndex]?.canTear == true,
+      dice.pick(from: Self.tearsWrite), let tear = scope.fault(.tornWrite, at: node, by: draw)
     else { return [fault] }
     return [tear, fault]
   }
 
-  /// A partition and a clog stand in for each other; one side must lie within `among`.
+  /// The fault that separates a group from other nodes; empty if neither side lies within the scenario's `among`.
+  ///
+  /// If the scenario lacks partitions or clogs, the other of the two is used.
   private func separation(
     _ wanted: FaultKind, of group: [NodeID], from others: [NodeID], isOneWay: Bool = false
   ) -> [Fault] {
@@ -129,10 +156,11 @@ struct Striker {
     ]
   }
 
-  private func actions(for blow: Blow, on node: NodeID) -> [OperatorAction] {
+  /// The operator actions of a node that fit a template: those that change the membership, or all others.
+  private func actions(for template: FaultTemplate, on node: NodeID) -> [OperatorAction] {
     guard scope.profile.contract?.kinds.contains(.command) ?? true else { return [] }
     return cluster.operatorActions(on: cluster[node]).filter {
-      $0.changesMembers == (blow == .memberChange)
+      $0.changesMembers == (template == .memberChange)
     }
   }
 }
