@@ -80,7 +80,7 @@ extension Scenario {
     configuration.checksInvariants = checks.invariants
     configuration.obeysWaivers = checks.obeysWaivers
     configuration.stopsEarly = checks.stopsEarly
-    configuration.hasTotalOrder = profile.nemesis != .random || profile.placesFaults
+    configuration.hasTotalOrder = profile.nemesis != .random
     return configuration
   }
 }

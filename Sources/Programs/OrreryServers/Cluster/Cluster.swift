@@ -39,7 +39,7 @@ final class Cluster {
   /// The nodes that need a step at once, because of what another has done.
   private var alerted: [NodeID] = []
   /// Nil unless a nemesis watches the run.
-  var lookout: Lookout?
+  var monitor: ClusterMonitor?
 
   init(_ options: ServerOptions, seed: UInt64, bootSeed: UInt64, in context: RunContext) {
     self.context = context

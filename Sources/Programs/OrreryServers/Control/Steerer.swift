@@ -104,7 +104,7 @@ final class Steerer {
       orders += options.cluster.clients.map { .alert($0) }
     }
     orders += cluster.takeAlerts().map { .alert($0) }
-    if state.isChaosOver { cluster.lookout = nil }
+    if state.isChaosOver { cluster.monitor = nil }
     cluster.aftermath.follow(state)
     if let pacer = cluster.pacer {
       orders += pacer.follow(activeFaults: state.active, hasHealed: state.hasHealed)

@@ -56,7 +56,7 @@ struct ServerMachine: StateMachine {
 
   mutating func receive(_ frame: Frame, from sender: NodeID, _ effects: inout Effects<Frame>) {
     node.client?.observe([frame.segment], hasWritten: false)
-    cluster.lookout?.see(frame.segment, from: sender, at: node)
+    cluster.monitor?.see(frame.segment, from: sender, at: node)
     node.host.receive(frame.segment, at: cluster.programTime(effects.now))
     run(with: &effects)
   }
@@ -100,7 +100,7 @@ struct ServerMachine: StateMachine {
         node, at: now, wallClock: cluster.programTime(effects.wallClock))
       session.takeNetworkStrikes(of: node)
       if !node.isClient { show(activity, hasRecovered: !wasReady && node.state == .ready) }
-      cluster.lookout?.moments?.see(activity, of: node)
+      cluster.monitor?.activityMonitor?.see(activity, of: node)
       carryOut(activity, at: now, with: &effects)
       guard node.client?.act(with: &effects) == true else { break }
     }
@@ -109,10 +109,10 @@ struct ServerMachine: StateMachine {
 
   /// Shows a step of a server to the nemesis, and to what paces the clients.
   private func show(_ activity: NodeRunner.Activity, hasRecovered: Bool) {
-    guard cluster.lookout != nil || cluster.pacer != nil else { return }
+    guard cluster.monitor != nil || cluster.pacer != nil else { return }
     let isElected: Bool =
       node.program.leaderLine.map { text in activity.lines.contains { $0.has(text) } } ?? false
-    cluster.lookout?.see(activity, ofServer: node, isElected: isElected)
+    cluster.monitor?.see(activity, ofServer: node, isElected: isElected)
     if hasRecovered || isElected { cluster.pacer?.noteChange() }
   }
 

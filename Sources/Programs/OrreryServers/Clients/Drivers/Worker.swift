@@ -124,7 +124,7 @@ final class Worker {
       Invocation(
         process: process, function: request.function, key: request.key, input: request.input))
     progress.observeInvocation()
-    cluster.lookout?.seeInvocation(at: node.id)
+    cluster.monitor?.seeInvocation(at: node.id)
     open = (operation, request, cluster.heal.hasHappened)
   }
 
@@ -243,7 +243,7 @@ final class Worker {
     effects.cancelTimer(NodeTimer.timeout)
     effects.complete(operation, as: completion)
     if case .ok = completion, !request.isReadOnly {
-      cluster.lookout?.seeAcknowledgement(at: node.id)
+      cluster.monitor?.seeAcknowledgement(at: node.id)
     }
     if workload.hasFinalPhase, cluster.heal.hasHappened,
       finalStart == nil, effects.now < options.end + options.patience
