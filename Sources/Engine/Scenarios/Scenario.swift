@@ -178,6 +178,8 @@ public struct Scenario: Sendable {
 }
 
 extension Scenario {
+  private static let systemExample: String = #"{ protocol: "raft", roles: { server: 3 } }"#
+
   /// Decodes a document, after migrating it if its file is in the legacy spelling.
   init(_ written: JSON5Value, in source: SourceText, isLegacy: Bool) throws(ScenarioError) {
     try ScenarioFormat.refuseLaterVersion(of: written, in: source)
@@ -200,8 +202,7 @@ extension Scenario {
     _ = try file.required(ScenarioFormat.key, example: "1").integer(in: 1...ScenarioFormat.version)
     name = try file.required("name", example: #""my-scenario""#).scenarioName()
     summary = try Self.summary(in: &file, of: document)
-    let example = #"{ protocol: "raft", roles: { server: 3 } }"#
-    let system = try file.required("system", example: example).object(System.init)
+    let system = try file.required("system", example: Self.systemExample).object(System.init)
     let clients = try Self.clients(in: &file, of: system, document: document, source: source)
     let nodes = try system.cluster(with: clients)
     let world = try World(file: &file, in: nodes, needsPhases: !system.isOfServers)
