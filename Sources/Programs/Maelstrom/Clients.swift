@@ -2,6 +2,7 @@ import Determinism
 import Histories
 import OrreryDrivers
 import ProtocolKit
+import Text
 
 /// The machine that hosts all clients, as Jepsen's one generator drives all of its workers.
 ///

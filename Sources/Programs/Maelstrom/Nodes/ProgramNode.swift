@@ -4,6 +4,7 @@ import OrreryDrivers
 import OrreryServers
 import ProtocolKit
 import Supervisor
+import Text
 
 /// The machine of a server: it starts a program, sets it up, and connects its streams to the network.
 struct ProgramNode: StateMachine {

@@ -2,6 +2,7 @@ import Determinism
 import OrreryDrivers
 import OrreryServers
 import ProtocolKit
+import Text
 
 /// What a run has shown besides its verdict that may explain a finding.
 struct Remarks: Sendable {

@@ -2,6 +2,7 @@ import Determinism
 import OrreryDrivers
 import OrreryServers
 import ProtocolKit
+import Text
 
 extension StandardErrorLog {
   /// What stands between the name of a node and a line in the notes of its events.

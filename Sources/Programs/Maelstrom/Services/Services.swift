@@ -2,6 +2,7 @@ import Determinism
 import Histories
 import OrreryDrivers
 import ProtocolKit
+import Text
 
 /// The machine that hosts Maelstrom's services; no fault reaches it.
 struct Services: StateMachine {

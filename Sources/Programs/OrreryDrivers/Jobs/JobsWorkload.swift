@@ -1,5 +1,6 @@
 package import Determinism
 package import Histories
+import Text
 
 /// `jobs`: clients submit jobs, each with the time that it takes and perhaps a delay.
 struct JobsWorkload: Workload {

@@ -1,6 +1,7 @@
 import Checking
 import Determinism
 package import Histories
+import Text
 
 /// The operations in the history of an `ObservedWorkload`; they end at once, and have true times.
 package enum ObservedEvent: String, CaseIterable {

@@ -2,6 +2,7 @@ package import Determinism
 package import Histories
 import ProtocolKit
 import Simulation
+import Text
 
 /// A message of Maelstrom's protocol.
 package struct Packet: WireMessage {
@@ -65,14 +66,5 @@ extension JSON {
   /// The same object with one more member.
   package func adding(_ key: String, value: JSON) -> JSON {
     .object((members ?? []) + [(key, value)])
-  }
-}
-
-extension String {
-  /// At most so many Unicode scalars, and a sign if there were more.
-  package func clipped(to count: Int) -> String {
-    guard utf8.count > count else { return self }
-    let start = unicodeScalars.prefix(count)
-    return start.endIndex == endIndex ? self : String(start) + "..."
   }
 }

@@ -4,6 +4,7 @@ import OrreryCapture
 import OrreryTCP
 import ProtocolKit
 import Supervisor
+import Text
 
 /// What the world learns from the log lines of all nodes: their digest, marks, leaders and shapes.
 final class ClusterLog {

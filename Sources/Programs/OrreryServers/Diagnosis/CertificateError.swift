@@ -1,5 +1,6 @@
 import ProtocolKit
 import Supervisor
+import Text
 
 /// A line in which a program rejects a certificate for its dates; few users know which date a node has.
 struct CertificateError {

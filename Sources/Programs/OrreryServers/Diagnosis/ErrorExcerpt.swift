@@ -1,5 +1,6 @@
 import Determinism
 import OrreryDrivers
+import Text
 
 /// The few lines of a log that say why a program gave up: each distinct error once.
 ///

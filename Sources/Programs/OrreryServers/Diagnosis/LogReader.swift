@@ -1,5 +1,6 @@
 import Histories
 import OrreryDrivers
+import Text
 
 /// Reads the lines of one log in their order, since those of a stack trace may look like any other.
 struct LogReader {
@@ -50,22 +51,6 @@ struct LogReader {
 }
 
 extension String {
-  var isIndented: Bool { first?.isWhitespace == true }
-
-  /// Whether it begins with the name of an exception, as in `java.io.IOException: ` or `PG::UnableToSend: `.
-  var namesException: Bool {
-    let word: Substring = prefix { $0.isLetter || $0.isNumber || "._$:\\".contains($0) }
-    let name: Substring = word.dropLast(word.hasSuffix(":") ? 1 : 0)
-    let rest: Substring = dropFirst(name.count)
-    if name.contains(":"), name.split(separator: ":").allSatisfy({ $0.first?.isUppercase == true }),
-      name.contains("::"), rest.hasPrefix(":") || rest.hasPrefix(" (")
-    {
-      return true
-    }
-    return (name.hasSuffix("Error") || name.hasSuffix("Exception"))
-      && (rest.isEmpty || rest.hasPrefix(":") || rest.hasPrefix(" ["))
-  }
-
   /// Without colours; a line of JSON becomes its level, its message and its other fields.
   var readableLogLine: String {
     guard hasPrefix("{"), let fields = (try? JSON(parsing: self))?.members,

@@ -1,5 +1,6 @@
 import OrreryDrivers
 import Supervisor
+import Text
 
 /// Recognises the usual reasons why a program does not start, and says what to do.
 struct Mistakes {

@@ -1,5 +1,6 @@
 import OrreryDrivers
 import Supervisor
+import Text
 
 /// A report of a sanitizer or of Go's race detector, read line by line.
 struct SanitizerReport {

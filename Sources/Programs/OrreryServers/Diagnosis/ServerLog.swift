@@ -1,4 +1,5 @@
 import OrreryDrivers
+import Text
 
 /// The log of a node's program, as far as a finding may quote it: its beginning and its end.
 struct ServerLog {

@@ -1,3 +1,5 @@
+import Text
+
 /// How bad a log line says things are, in the formats of the usual servers, runtimes and shells.
 enum Severity: Comparable {
   /// A line of a stack trace other than the error's message.

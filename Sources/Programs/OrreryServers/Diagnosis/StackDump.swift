@@ -1,5 +1,6 @@
 import OrreryDrivers
 import Supervisor
+import Text
 
 /// The waiting threads in a dump of Go, Java or Python's `faulthandler`.
 struct StackDump {

@@ -3,6 +3,7 @@ import OrreryDrivers
 import ProtocolKit
 import Simulation
 import Supervisor
+import Text
 
 /// What faults have done, or are about to do, to the processes of one node.
 ///

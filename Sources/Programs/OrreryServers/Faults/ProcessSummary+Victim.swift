@@ -1,5 +1,6 @@
 import Determinism
 import Supervisor
+import Text
 
 extension [ProcessSummary] {
   /// The process that a kill hits among those whose command line has a text; nil if there is none.

@@ -5,6 +5,7 @@ import OrreryDrivers
 import ProtocolKit
 import Simulation
 import Supervisor
+import Text
 
 enum NodeTimer: UInt64 {
   /// The world begins, or a fault has changed the node.

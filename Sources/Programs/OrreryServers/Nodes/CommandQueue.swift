@@ -1,6 +1,7 @@
 import OrreryCapture
 import OrreryDrivers
 import Supervisor
+import Text
 
 /// The commands that run on a node beside its program.
 final class CommandQueue {

@@ -2,6 +2,7 @@ import Determinism
 import OrreryDrivers
 import OrreryTCP
 import Supervisor
+import Text
 
 /// Decides whether a server shows its signs of readiness; checks run from a start or a heal until one passes.
 final class Health {

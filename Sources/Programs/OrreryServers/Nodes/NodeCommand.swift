@@ -1,6 +1,7 @@
 import OrreryCapture
 import OrreryDrivers
 import Supervisor
+import Text
 
 /// A command that runs on a node beside its program, as with `docker exec`.
 final class NodeCommand {

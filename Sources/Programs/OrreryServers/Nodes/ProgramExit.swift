@@ -3,6 +3,7 @@ import ProtocolKit
 import Scenarios
 import Simulation
 import Supervisor
+import Text
 
 /// The end of a node's program, and what it means: the effect of a fault, a violation, a restart, or a result.
 struct ProgramExit {

@@ -1,4 +1,5 @@
 import OrreryDrivers
+import Text
 
 /// The last lines of a node's stderr, for findings.
 package struct StandardErrorLog: Sendable {

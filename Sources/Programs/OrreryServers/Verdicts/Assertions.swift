@@ -3,6 +3,7 @@ import Histories
 import OrreryCapture
 import OrreryDrivers
 import ProtocolKit
+import Text
 
 /// The assertions that programs make with Antithesis's SDKs, from the lines of their local output.
 struct Assertions: Sendable {

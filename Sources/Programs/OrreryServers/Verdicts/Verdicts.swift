@@ -3,6 +3,7 @@ import OrreryCapture
 import ProtocolKit
 import Simulation
 import Supervisor
+import Text
 
 /// What a run of real servers has shown about each rule: the violation, the evidence, waivers and doubts.
 final class Verdicts {

@@ -2,6 +2,7 @@ import Histories
 import OrreryDrivers
 import ProtocolKit
 import Supervisor
+import Text
 
 /// The stdin and stdout of one process of a driver, in Maelstrom's envelope.
 struct DriverLink {

@@ -2,6 +2,7 @@ import Determinism
 import Histories
 import OrreryDrivers
 import ProtocolKit
+import Text
 
 extension Request {
   /// Whether an error tells the state of the data, which only a server that works can do.

@@ -2,6 +2,7 @@ import Determinism
 import Histories
 import OrreryDrivers
 import ProtocolKit
+import Text
 
 /// How far the drivers of a run have come together; it decides when they may end it.
 final class WorkloadProgress {

@@ -2,6 +2,7 @@ import Exploration
 import OrreryCapture
 import ProtocolKit
 import Supervisor
+import Text
 
 /// A test that has failed, and how test runners report one.
 struct FailedTest {

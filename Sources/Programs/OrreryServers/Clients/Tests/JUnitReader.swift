@@ -1,6 +1,7 @@
 import OrreryCapture
 import OrreryDrivers
 import ProtocolKit
+import Text
 
 /// Reads the test cases of a JUnit report in one pass; of a broken file, those that are whole.
 struct JUnitReader {

@@ -1,4 +1,5 @@
 import Supervisor
+import Text
 
 /// A suite that starts containers, which no node can; its failures say nothing about its tests.
 enum MissingDocker {

@@ -1,3 +1,5 @@
+import Text
+
 /// How test runners report a test that has passed; the names are those of `FailedTest`.
 enum PassedTest {
   /// Nil for any other line.

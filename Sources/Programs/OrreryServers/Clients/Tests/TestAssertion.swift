@@ -1,5 +1,6 @@
 import OrreryCapture
 import OrreryDrivers
+import Text
 
 /// Why a test failed and where, from the part of its runner's output that is about it.
 struct TestAssertion {

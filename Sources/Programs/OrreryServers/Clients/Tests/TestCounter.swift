@@ -1,4 +1,5 @@
 import Determinism
+import Text
 
 /// Counts the tests in the log of a test program, which may start several runners in turn.
 struct TestCounter {

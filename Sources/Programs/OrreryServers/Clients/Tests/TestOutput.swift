@@ -1,6 +1,7 @@
 import Determinism
 import OrreryCapture
 import OrreryDrivers
+import Text
 
 /// What the log of a test program says about its tests, in words that are the same for every seed.
 ///

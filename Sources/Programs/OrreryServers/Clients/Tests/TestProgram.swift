@@ -2,6 +2,7 @@ import OrreryCapture
 import OrreryDrivers
 import ProtocolKit
 import Supervisor
+import Text
 
 /// A client whose exit code is its verdict; it starts at time zero.
 final class TestProgram: TestClient {

@@ -1,3 +1,5 @@
+import Text
+
 /// A line in which a test runner may sum up its tests.
 struct TestSummary {
   private static let ranWords: [String] = ["passed", "failed", "xpassed", "successful"]

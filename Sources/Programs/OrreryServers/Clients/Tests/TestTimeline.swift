@@ -1,4 +1,5 @@
 import OrreryCapture
+import Text
 
 /// When each failed test ran, from the moments at which its runner's output grew.
 ///

@@ -1,5 +1,6 @@
 import OrreryDrivers
 import Supervisor
+import Text
 
 /// The frames of a program's own code in the stack traces of Python, Ruby, Go, Java or Node.js.
 struct Traceback {
