@@ -91,7 +91,7 @@ let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration:
 /// Large modules in which campaigns spend little time: they are optimised for size.
 let cold: Set<String> = [
   "OrreryServers", "OrreryImages", "OrreryCapture", "OrreryCommands", "Reporting", "CheckerAudit",
-  "OrreryDrivers", "Maelstrom", "Scenarios", "OrreryImport",
+  "OrreryDrivers", "Maelstrom", "Scenarios", "OrreryImport", "OrreryRunners",
 ]
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 
@@ -205,9 +205,11 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
       "Simulation", "ProtocolKit", "Histories", "Determinism",
     ]
   ),
+  ("OrreryRunners", ["OrreryCapture", "Text", "ProtocolKit", "Determinism"]),
   (
     "OrreryServers",
     [
+      "OrreryRunners",
       "OrreryDrivers", "OrreryCapture", "Supervisor", "OrreryImages", "OrreryTCP", "OrreryLinux",
       "SystemKit", "Exploration", "Scenarios", "Text",
       "PropertyCheckers", "Checking", "Simulation", "ProtocolKit", "Histories", "Determinism",
@@ -251,7 +253,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
       "Exploration", "CheckerAudit", "PropertyCheckers", "Checking", "Histories", "Simulation",
       "ProtocolKit", "Determinism", "Maelstrom", "Supervisor", "OrreryPlatform", "OrreryExhaustion",
       "OrreryExamples", "OrreryCapture", "OrreryServers", "OrreryImages", "OrreryTCP",
-      "OrreryLinux",
+      "OrreryLinux", "OrreryRunners",
     ]
   ),
   (
@@ -297,7 +299,7 @@ let forTests: Set<String> = ["OrreryReplay", "OrreryConcurrency", "OrreryTesting
 /// What has no public declaration, and comes with the modules that use it.
 let unlisted: Set<String> = [
   "OrreryCapture", "OrreryDrivers", "OrreryServers", "OrreryDisk", "OrreryImages", "OrreryTCP",
-  "OrreryLinux", "OrreryImport",
+  "OrreryLinux", "OrreryImport", "OrreryRunners",
 ]
 
 /// Families of systems, each in a folder of its own below `Sources/Systems`, and the families whose
@@ -411,12 +413,12 @@ let testTargets: [(name: String, dependencies: [String])] = [
   ),
   ("SupervisorTests", ["OrreryPlatform", "Supervisor"]),
   ("OrreryDriversTests", ["Checking", "Determinism", "Exploration", "Histories", "OrreryDrivers"]),
-  ("OrreryRunnersTests", ["OrreryCapture", "OrreryServers", "ProtocolKit"]),
+  ("OrreryRunnersTests", ["OrreryCapture", "OrreryRunners", "ProtocolKit"]),
   (
     "OrreryServersTests",
     [
       "Determinism", "Histories", "OrreryCapture", "OrreryDrivers", "OrreryServers", "ProtocolKit",
-      "Scenarios", "Simulation", "Text",
+      "OrreryRunners", "Scenarios", "Simulation", "Text",
     ]
   ),
   (

@@ -6,7 +6,7 @@ struct TidyTests {
   /// The modules in which nothing may differ from run to run.
   private static let core: Set<String> = [
     "Determinism", "Histories", "ProtocolKit", "Checking", "Simulation", "Workloads", "Maelstrom",
-    "OrreryDrivers", "OrreryServers", "OrreryCapture",
+    "OrreryDrivers", "OrreryServers", "OrreryCapture", "OrreryRunners",
   ]
 
   /// The supervisor, and the modules that it is made of.
@@ -85,7 +85,7 @@ struct TidyTests {
   @Test func `no module is imported for the package alone`() {
     // No module specialises their code.
     let exempt: Set<String> = Self.supervision.union([
-      "OrreryConcurrency", "OrreryTesting", "OrreryDrivers", "OrreryServers", "OrreryImport",
+      "OrreryConcurrency", "OrreryTesting", "OrreryDrivers", "OrreryServers", "OrreryImport", "OrreryRunners",
     ])
     for file in Repository.sources where !exempt.contains(file.module) {
       let imports = file.code.lines.filter { $0.hasPrefix("package import ") }.map(String.init)
@@ -115,7 +115,7 @@ struct TidyTests {
   @Test func `no order of a hash table can reach behaviour`() {
     let modules = [
       "Simulation", "ProtocolKit", "Workloads", "Exploration", "Maelstrom", "OrreryDrivers",
-      "OrreryServers",
+      "OrreryServers", "OrreryRunners",
     ]
     for file in Repository.sources where file.isOfFamily || modules.contains(file.module) {
       expectNone(Laws.hashedCollections(in: file.code), file)
