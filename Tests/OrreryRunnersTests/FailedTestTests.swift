@@ -1,13 +1,14 @@
 import OrreryCapture
+import ProtocolKit
 import Testing
 
-@testable import OrreryServers
+@testable import OrreryRunners
 
 /// What tells the failures of a test apart, and when it ran.
 struct FailedTestTests {
   /// Each `|` ends a step of the runner, which takes a second; the first is number 1.
-  private func failures(_ log: String) -> [FailedTest] {
-    var (output, unended): (TestOutput, String) = (TestOutput(), "")
+  private func failures(_ log: String) -> [TestResults.Failure] {
+    var (output, unended): (TestLog, String) = (TestLog(), "")
     let moment = { (step: Int) -> OrreryCapture.Moment in
       OrreryCapture.Moment(event: step, time: Int64(step) * 1_000_000_000, serial: 1)
     }
@@ -20,7 +21,7 @@ struct FailedTestTests {
       unended = String(lines[lines.count - 1])
       output.timeline?.note(unended: unended.utf8.count)
     }
-    return output.failedTests
+    return output.results.failures
   }
 
   private static let teardown: String = """
@@ -67,7 +68,7 @@ struct FailedTestTests {
   ])
   func `a kind depends on the error, and not on values or lines`(log: String) {
     let kind = { (log: String, value: String) -> [String] in
-      failures(log.replacing("#", with: value)).map(\.kind)
+      failures(log.replacing("#", with: value)).map(\.test.symptom)
     }
     #expect(kind(log, "1").count == 1 && kind(log, "1") == kind(log, "23"))
     #expect(kind(log, "1") != kind(log.replacing("lost", with: "late"), "1"))
@@ -75,12 +76,12 @@ struct FailedTestTests {
 
   @Test func `a fixture is named, unless the test has failed before it`() {
     #expect(
-      failures(Self.teardown).map(\.detail) == [
+      failures(Self.teardown).map(\.test.detail) == [
         "failed the test a.py::test_b in a fixture's teardown: OSError: gone (a.py:8)"
       ])
     let own: String = "___ test_b ___\n>   assert x\nE   assert 0\na.py:3: AssertionError\n"
     #expect(
-      failures(Self.teardown + own).map(\.kind) == [
+      failures(Self.teardown + own).map(\.test.symptom) == [
         "failed the test a.py::test_b with the error AssertionError at assert x"
       ])
   }

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import OrreryServers
+@testable import OrreryRunners
 
 /// How many tests a runner's log shows; `¶` ends a line.
 @Suite struct TestCountTests {
@@ -47,9 +47,9 @@ import Testing
   ]
 
   private func count(in log: String) -> TestCount? {
-    var output = TestOutput()
+    var output = TestLog()
     for line in log.split(separator: "¶") { output.add(String(line)) }
-    return output.count
+    return output.results.count
   }
 
   @Test func `the tests of each runner are counted once`() {

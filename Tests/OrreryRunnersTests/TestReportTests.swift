@@ -1,7 +1,7 @@
 import ProtocolKit
 import Testing
 
-@testable import OrreryServers
+@testable import OrreryRunners
 
 /// What test runners say about their tests, in their logs and in JUnit's XML.
 struct TestReportTests {
@@ -24,6 +24,11 @@ struct TestReportTests {
       JUnitReader(Array(("\u{feff}" + Self.report.replacing("\n", with: "\r\n")).utf8)).tests == all
     )
     for end in bytes.indices { #expect(all.starts(with: JUnitReader(Array(bytes[..<end])).tests)) }
+  }
+
+  @Test func `cases of one name in different suites stay apart`() {
+    let suites = ["A", "B"].map { "<testsuite name='\($0)'><testcase name='a'/></testsuite>" }
+    #expect(JUnitReader(Array(suites.joined().utf8)).tests.map(\.group) == ["A", "B"])
   }
 
   @Test(arguments: [
@@ -52,6 +57,7 @@ struct TestReportTests {
     ("TestA", "--- FAIL: TestA (0.00s)|FAIL", nil),
   ])
   func `a failed test has its own assertion and place`(test: String, log: String, text: String?) {
-    #expect(TestAssertion(of: test, in: log.split(separator: "|").map(String.init))?.text == text)
+    let lines = log.split(separator: "|").map(String.init)
+    #expect(TestAssertion.reports(of: test, in: lines).best?.text == text)
   }
 }

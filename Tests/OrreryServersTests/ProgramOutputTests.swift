@@ -13,29 +13,6 @@ import Testing
   }
 
   @Test(arguments: [
-    ("FAILED ../scenario/test_a.py::test_b - assert 2 == 1", "test_a.py::test_b"),
-    ("\u{1b}[31mFAILED\u{1b}[0m a.py::T::test_b[x - y] - KeyError", "a.py::T::test_b[x - y]"),
-    ("ERROR test_a.py - ImportError", "test_a.py"),
-    ("______ test_b ______", "test_b"),
-    ("FAIL: test_b (a.T.test_b) (i=3)", "test_b (a.T.test_b)"),
-    ("    --- FAIL: TestA/b (0.31s)", "TestA/b"),
-    ("test a::b ... FAILED\nfailures:\n    a::b\ntest result: FAILED. 1 failed", "a::b"),
-    ("[ERROR] a.T.b -- Time elapsed: 0.01 s <<< FAILURE!", "a.T.b"),
-    ("b(a.T)  Time elapsed: 0.2 sec  <<< ERROR!", "b(a.T)"),
-    ("T > b() FAILED\n> Task :test FAILED", "T > b()"),
-    ("2) b(a.T)", "b(a.T)"),
-    ("    MethodSource [className = 'a.T', methodName = 'b', methodParameterTypes = '']", "a.T.b"),
-    ("not ok 7 - it adds\nnot ok 8 - later # Todo", "it adds"),
-    ("✖ it adds (1.25ms)\n✖ failing tests:", "it adds"),
-    ("  ● cart › it adds\n  ● Console", "cart › it adds"),
-    ("[  FAILED  ] A.B (3 ms)\n[  FAILED  ] 1 test, listed below:", "A.B"),
-  ])
-  func `a failed test is known by its name`(log: String, name: String) {
-    let noise = "ERROR no route\nERROR: refused (10.0.0.1:80)\nFAILED to connect\n"
-    #expect(output(noise + log).failedTests.map(\.name) == [name])
-  }
-
-  @Test(arguments: [
     "retry\norder # was lost at n#",
     "Traceback (most recent call last):\n  File \"/scenario/a.py\", line 3, in f\n    assert a\nKeyError: 'k#'",
     "thread 'main' panicked at src/a.rs:3:5:\nlost [#]\nnote: run with a backtrace",

@@ -1,4 +1,6 @@
 import OrreryCapture
+import OrreryRunners
+import ProtocolKit
 import Testing
 
 @testable import OrreryServers
@@ -30,6 +32,8 @@ import Testing
     var output = TestOutput(hiding: Secrets(["test", "postgres"]))
     output.add("test postgres::test_order ... FAILED")
     output.add("test result: FAILED. 1 passed; 1 failed; 0 ignored")
-    #expect(output.failedTests.map(\.name) == ["********::test_order"] && output.count?.ran == 2)
+    let results = output.log.results
+    #expect(results.failures.map(\.test.name) == ["********::test_order"])
+    #expect(results.count?.ran == 2)
   }
 }

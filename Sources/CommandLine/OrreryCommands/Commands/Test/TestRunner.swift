@@ -1,3 +1,4 @@
+import OrreryRunners
 import Terminal
 
 /// What `orrery test` runs in place of the command of a runner that it knows.
@@ -16,15 +17,6 @@ enum TestRunner {
     if ["mvn", "mvnw"].contains(names[0]) {
       return try MavenBuild.command(for: words, in: context)
     }
-    var words: [String] = words
-    // An option of the user's comes later, and so counts.
-    if let place = names.firstIndex(where: ["pytest", "pytest-3", "py.test"].contains),
-      place == 0 || ["-m", "run"].contains(words[place - 1])
-    {
-      words.insert("-rfEsp", at: place + 1)
-    } else if let place = names.firstIndex(of: "unittest"), place > 0, words[place - 1] == "-m" {
-      words.append("-v")
-    }
-    return words
+    return Pytest.namingEveryTest(in: words) ?? Unittest.namingEveryTest(in: words) ?? words
   }
 }

@@ -36,7 +36,7 @@ struct Hang {
     if dump.isCycle, !dump.places.isEmpty { return Symptom(deadlockOf: dump.places) }
     guard !cycle.isEmpty else {
       return survey.isStuck
-        ? Symptom(kind: kind, detail: "is in a deadlock, since nothing can wake it: \(words)") : nil
+        ? Symptom(hang: kind, detail: "is in a deadlock, since nothing can wake it: \(words)") : nil
     }
     let symptom: Symptom = Symptom(deadlockOf: cycle)
     return Symptom(

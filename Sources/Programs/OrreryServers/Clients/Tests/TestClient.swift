@@ -1,4 +1,5 @@
 import OrreryCapture
+import OrreryRunners
 import OrreryTCP
 import ProtocolKit
 import Supervisor
@@ -21,14 +22,14 @@ extension TestClient {
 
   func programDidStart() {
     deadline.output = TestOutput(hiding: cluster.options.plan.secrets)
-    deadline.output.timeline = node.host.capture.map { TestTimeline(from: $0.stamp()) }
+    deadline.output.log.timeline = node.host.capture.map { TestTimeline(from: $0.stamp()) }
     node.host.capture?.note(.ready, of: node.id.denseIndex)
   }
 
   func read(_ step: ProgramStep, lines: inout [String], at now: Int64) {
-    if let capture = node.host.capture { deadline.output.timeline?.step(to: capture.stamp()) }
+    if let capture = node.host.capture { deadline.output.log.timeline?.step(to: capture.stamp()) }
     for line in step.unmasked(lines) { deadline.output.add(line) }
-    deadline.output.timeline?.note(unended: step.unendedLength)
+    deadline.output.log.timeline?.note(unended: step.unendedLength)
   }
 
   /// A test may fail long after it has lost a process.

@@ -1,5 +1,6 @@
 import Determinism
 import OrreryCapture
+import OrreryRunners
 import OrreryTCP
 import ProtocolKit
 import Scenarios
@@ -169,22 +170,21 @@ final class TestDeadline {
       "had not ended" + (isOpenEnded ? "" : " \(overtime) after the quiet phase")
     if let symptom = hang.deadlock(of: cycle ?? []) {
       verdicts.fail(
-        .testPasses, symptom.kind, at: node, detail: symptom.detail,
+        .testPasses, with: symptom, at: node,
         quotesLog: !node.log.lines(ofStart: false).isEmpty)
     } else if let sign = watch?.signOfLife(until: hang.survey, given: hang.traceback) {
       let reason: String =
         "\(node.id) \(head), but \(sign), so it may only need a longer phases.quiet; \(hang.words); "
-        + node.log.ending
+        + node.log.ending.text
       verdicts.leaveUndecided(.testPasses, because: reason)
     } else {
       let silence: String = DurationText.format(watchTime) + (isOpenEnded ? "" : " (ready_within)")
-      verdicts.fail(
-        .testPasses, hang.kind, at: node,
-        detail: "\(head), and made no progress in the last \(silence); \(hang.words)")
+      let detail: String = "\(head), and made no progress in the last \(silence); \(hang.words)"
+      verdicts.fail(.testPasses, with: Symptom(hang: hang.kind, detail: detail), at: node)
     }
-    for test in output.failedTests {
-      test.record(on: node)
-      verdicts.alsoFail(.testPasses, test.kind, at: node, detail: test.detail)
+    for failure in output.log.results.failures {
+      failure.record(on: node)
+      verdicts.alsoFail(.testPasses, with: Symptom(failure.test), at: node)
     }
   }
 }

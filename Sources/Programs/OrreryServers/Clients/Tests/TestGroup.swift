@@ -1,4 +1,5 @@
 import Determinism
+import OrreryRunners
 import ProtocolKit
 import Text
 

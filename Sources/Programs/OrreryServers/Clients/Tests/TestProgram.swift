@@ -1,5 +1,6 @@
 import OrreryCapture
 import OrreryDrivers
+import OrreryRunners
 import ProtocolKit
 import Supervisor
 import Text
@@ -37,7 +38,8 @@ final class TestProgram: TestClient {
     let inReports: TestCount = TestCount(
       ran: reported.count - skipped.count, skipped: skipped.count)
     let output: TestOutput = deadline.output
-    let count: TestCount? = TestCount.fuller(of: [output.count, reports.isEmpty ? nil : inReports])
+    let results: TestResults = output.log.results
+    let count: TestCount? = TestCount.fuller(of: [results.count, reports.isEmpty ? nil : inReports])
     if !exit.isSuccess || count?.ran == 0, node.sanitizers.symptoms.isEmpty,
       let doubt = MissingDocker.doubt(about: node, logging: output.maskedLines)
     {
@@ -45,18 +47,18 @@ final class TestProgram: TestClient {
       return judgeHistory()
     }
     group.results +=
-      reported.isEmpty ? output.passedNames.map { TestResult($0, status: .passed) } : reported
+      reported.isEmpty ? results.passedNames.map { TestResult($0, status: .passed) } : reported
     if let count { group.count = (group.count ?? TestCount()) + count }
     if !node.sanitizers.symptoms.isEmpty {
-      fail(at: exit, hasReport: !reported.isEmpty)
+      fail(at: exit, results: results, reported: reported)
     } else if let count, count.ran == 0,
       exit.isSuccess
-        || exit.end == .exited(code: output.emptyExitCode) && output.failedTests.isEmpty
+        || exit.end == .exited(code: results.emptyExitCode) && results.failures.isEmpty
     {
-      let reason: String? = output.skipReason ?? skipped.map(\.message).first { !$0.isEmpty }
+      let reason: String? = results.skipReason ?? skipped.map(\.message).first { !$0.isEmpty }
       verdicts.leaveUndecided(.testPasses, because: doubt(skipped: count.skipped, reason: reason))
     } else if !exit.isSuccess {
-      fail(at: exit, hasReport: !reported.isEmpty)
+      fail(at: exit, results: results, reported: reported)
     }
     judgeHistory()
   }
@@ -68,7 +70,8 @@ final class TestProgram: TestClient {
     guard let bytes = node.host.history else {
       return verdicts.operations.silentNode = verdicts.operations.silentNode ?? node.id
     }
-    verdicts.judge(history: bytes, named: "the history of \(node.id)", under: options)
+    verdicts.judge(
+      history: bytes, named: "the history of \(node.id)", writtenBy: node.id, under: options)
   }
 
   private func doubt(skipped: Int, reason: String?) -> String {
@@ -86,37 +89,64 @@ final class TestProgram: TestClient {
   }
 
   /// Each test that has failed is a finding of its own, so that a known one hides no other.
-  private func fail(at exit: ProgramExit, hasReport: Bool) {
+  private func fail(at exit: ProgramExit, results: TestResults, reported: [TestResult]) {
     guard verdicts.failure == nil else { return }
-    let tests: [FailedTest] = deadline.output.failedTests
-    var (kinds, details): ([String], [String]) = (tests.map(\.kind), tests.map(\.detail))
-    for test in tests { test.record(on: node) }
-    for test in tests where !hasReport {
-      group.results.append(
-        TestResult(test.name, status: .failed, message: test.assertion?.text ?? ""))
+    var failures: [TestResults.Failure] = results.failures
+    failures.link(to: reported)
+    for failure in failures { failure.record(on: node) }
+    for test in failures.map(\.test) where reported.isEmpty {
+      group.results.append(TestResult(test.fullName, status: .failed, message: test.message ?? ""))
     }
     defer { if !group.isDone { verdicts.goOnAfterFailedTest() } }
     verdicts.judgeSanitizers(of: node, under: .testPasses)
     if let symptom = StackDump.symptom(atEndOf: deadline.output.maskedLines) {
       verdicts.record(symptom, of: node, under: .testPasses)
     }
-    guard verdicts.failure == nil else {
-      for test in tests { verdicts.alsoFail(.testPasses, test.kind, at: node, detail: test.detail) }
-      return
+    var further: [Symptom] = failures.map { Symptom($0.test) }
+    if verdicts.failure == nil {
+      let first: FailedTest? = failures.first?.test
+      verdicts.fail(
+        .testPasses, with: symptom(of: exit, after: first), at: node,
+        hints: first == nil ? exit.hints : [], quotesLog: first?.message == nil)
+      further = Array(further.dropFirst())
+      // A runner that has died may not have come to its other tests, so its death is a finding too.
+      if first != nil, exit.end.exitCode == nil {
+        let death: Symptom = symptom(of: exit, after: nil)
+        further.append(Symptom(kind: death.kind, detail: death.kind, facts: death.facts))
+      }
     }
-    // A runner that has died may not have come to its other tests.
-    let hasExited: Bool = if case .exited = exit.end { true } else { false }
-    if kinds.isEmpty || !hasExited {
-      kinds.append(
-        "failed its test: it \(exit.end)\(deadline.output.lastError.map { " after \($0)" } ?? "")")
-      details += kinds.suffix(1)
+    for symptom in further { verdicts.alsoFail(.testPasses, with: symptom, at: node) }
+  }
+
+  /// Describes the end of the program together with its first failed test, or with its last error if it names none.
+  private func symptom(of exit: ProgramExit, after test: FailedTest?) -> Symptom {
+    let end: String = exit.end.description
+    var facts: FindingSubject = FindingSubject()
+    facts.programEnd = FindingSubject.ProgramEnd(end, exitCode: exit.end.exitCode)
+    facts.test = test
+    if let test {
+      return Symptom(kind: test.symptom, detail: "\(test.detail), and \(end)", facts: facts)
     }
-    let named: String = tests.isEmpty ? "" : "\(details[0]), and "
-    verdicts.fail(
-      .testPasses, kinds[0], at: node, detail: named + exit.end.description,
-      hints: named.isEmpty ? exit.hints : [], quotesLog: tests.first?.assertion == nil)
-    for (kind, detail) in zip(kinds, details).dropFirst() {
-      verdicts.alsoFail(.testPasses, kind, at: node, detail: detail)
-    }
+    facts.lastError = deadline.output.lastError
+    let error: String = facts.lastError.map { " after \($0)" } ?? ""
+    return Symptom(kind: "failed its test: it \(end)\(error)", detail: end, facts: facts)
+  }
+}
+
+extension ProgramFailure {
+  /// The code with which the program exited; nil if it ended in any other way.
+  fileprivate var exitCode: Int32? { if case .exited(let code) = self { code } else { nil } }
+}
+
+extension TestResults.Failure {
+  /// Adds the failure to the run's capture, from which its story is told.
+  func record(on node: HostedNode) {
+    var record: FailedTestRecord = FailedTestRecord(name: test.fullName, node: node.id.denseIndex)
+    record.kind = test.symptom
+    record.span = span
+    record.fixturePhase = test.fixturePhase
+    record.assertion = assertion?.message
+    record.place = assertion?.location
+    node.host.capture?.failedTests.append(record)
   }
 }

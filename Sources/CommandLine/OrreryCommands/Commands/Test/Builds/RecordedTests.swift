@@ -1,3 +1,4 @@
+import OrreryRunners
 import Terminal
 import OrreryLinux
 import OrreryPlatform
@@ -33,7 +34,7 @@ enum RecordedTests {
     top=$PWD code=0 failed=
     note() {
       code=$1 failed="$failed $2"
-      case $1 in 1 | 101) ;; *) echo "not ok - $2, which crashed with code $1" ;; esac
+      case $1 in 1 | 101) ;; *) echo "\#(ProgramScript.crashLine(of: "$2", code: "$1"))" ;; esac
     }
     """#
   private static let ofShell: [String] = ["_", "PWD", "OLDPWD", "SHLVL", "PATH"]

@@ -1,26 +1,34 @@
-import OrreryCapture
-import OrreryDrivers
-import ProtocolKit
+import Determinism
+package import OrreryCapture
+package import ProtocolKit
 import Text
 
-/// Reads the test cases of a JUnit report in one pass; of a broken file, those that are whole.
-struct JUnitReader {
+/// Reads the test cases of a JUnit report in one pass; from a file that is cut off, it reads the complete cases.
+package struct JUnitReader {
+  /// Further cases are not read, which bounds the size of a run's outcome.
   private static let mostTests: Int = 10_000
+  /// So many bytes of an attribute are decoded and masked, and so many characters are kept.
+  ///
+  /// The first is far larger, so that the cut cannot split a secret in the part that is kept.
+  private static let decodedBytes: Int = 8_000
+  private static let keptCharacters: Int = 1_000
   private static let entities: [(name: String, text: String)] = [
     ("lt", "<"), ("gt", ">"), ("amp", "&"), ("quot", "\""), ("apos", "'"),
   ]
 
   private var rest: ArraySlice<UInt8>
   private let secrets: Secrets
-  private(set) var tests: [TestResult] = []
+  /// The cases that have been read, each with the name of the innermost `testsuite` around it.
+  private var cases: [(result: TestResult, suite: String)] = []
   /// Whether the file is a report, with or without tests.
-  private(set) var isReport: Bool = false
+  package private(set) var isReport: Bool = false
 
-  init(_ bytes: [UInt8], hiding secrets: Secrets = Secrets()) {
+  package init(_ bytes: [UInt8], hiding secrets: Secrets = Secrets()) {
     self.secrets = secrets
     rest = bytes[...]
     var open: TestResult?
-    while tests.count < Self.mostTests, take(through: "<") != nil {
+    var suites: [String] = []
+    while cases.count < Self.mostTests, take(through: "<") != nil {
       if rest.starts(with: "!--".utf8) || rest.starts(with: "![CDATA[".utf8) {
         _ = take(through: rest.starts(with: "!--".utf8) ? "-->" : "]]>")
         continue
@@ -28,6 +36,8 @@ struct JUnitReader {
       guard let (name, attributes, isEmpty) = tag() else { return }
       let value = { (key: String) -> String in attributes.first { $0.key == key }?.value ?? "" }
       if ["testsuites", "testsuite", "testcase"].contains(name) { isReport = true }
+      if name == "testsuite", !isEmpty { suites.append(value("name")) }
+      if name == "/testsuite" { _ = suites.popLast() }
       if name == "testcase" {
         // GoogleTest and CTest mark a disabled test in this way alone.
         let hasRun: Bool = !["notrun", "disabled"].contains(value("status"))
@@ -38,18 +48,35 @@ struct JUnitReader {
         open?.message = value("message")
       }
       if name == "/testcase" || name == "testcase" && isEmpty, let test = open.take() {
-        tests.append(test)
+        cases.append((test, suites.last ?? ""))
       }
     }
   }
 
-  /// What comes before a mark; without one, nothing is left.
+  /// The cases in the order of the file.
+  ///
+  /// Where cases of different suites have the same class and name, as under `node --test`, the suite joins the class.
+  package var tests: [TestResult] {
+    var suites: SortedMap<String, [String]> = SortedMap()
+    let key = { (result: TestResult) -> String in "\(result.group)\n\(result.name)" }
+    for (result, suite) in cases where suites[key(result)]?.contains(suite) != true {
+      suites[key(result), default: []].append(suite)
+    }
+    return cases.map { result, suite in
+      guard suites[key(result)]?.count != 1 else { return result }
+      let group: String = [result.group, suite].filter { !$0.isEmpty }.joined(separator: ".")
+      return TestResult(result.name, in: group, status: result.status, message: result.message)
+    }
+  }
+
+  /// Consumes the bytes through a mark, and returns those before it; without the mark it consumes all, and returns nil.
   private mutating func take(through mark: String) -> ArraySlice<UInt8>? {
     let end: Int? = rest.place(of: Array(mark.utf8))
     defer { rest = rest[(end.map { $0 + mark.utf8.count } ?? rest.endIndex)...] }
     return end.map { rest[..<$0] }
   }
 
+  /// Consumes a tag after its `<`; nil if the file ends inside it.
   private mutating func tag()
     -> (name: String, attributes: [(key: String, value: String)], isEmpty: Bool)?
   {
@@ -63,8 +90,11 @@ struct JUnitReader {
       rest = rest[(end + 1)...]
       guard sign != UInt8(ascii: ">") else { return (name ?? "", attributes, isEmpty) }
       guard let value = take(through: String(Unicode.Scalar(sign))) else { return nil }
-      let (key, text): (String, String) = (words.last ?? "", Self.unescaped(value.prefix(8_000)))
-      attributes.append((key, key == "status" ? text : String(secrets.masking(text).prefix(1_000))))
+      let (key, text): (String, String) = (
+        words.last ?? "", Self.unescaped(value.prefix(Self.decodedBytes))
+      )
+      attributes.append(
+        (key, key == "status" ? text : String(secrets.masking(text).prefix(Self.keptCharacters))))
     }
     return nil
   }

@@ -1,0 +1,67 @@
+/// Decides which runner wrote each line of a log, and so which events are real.
+///
+/// Inside a recognised run only its runner's events count, since anything else was printed by a test. A run inside
+/// another one was printed too. Lines that belong to no run fall back on the grammars of all runners.
+struct Attribution {
+  /// An event with its line and the index of the runner that read it.
+  struct Reading {
+    let runner: Int
+    let line: Int
+    var event: TestEvent
+  }
+
+  private typealias OwnedRun = (runner: Int, run: Transcript.Run)
+
+  /// The real events, in the order of their lines.
+  private(set) var readings: [Reading] = []
+
+  /// Takes the finished transcripts of `Runners.all`, in that order.
+  init(of transcripts: [Transcript]) {
+    let runs: [OwnedRun] = Self.outermostRuns(in: transcripts)
+    let all: [Reading] = transcripts.enumerated().flatMap { runner, transcript in
+      transcript.entries.map { Reading(runner: runner, line: $0.line, event: $0.event) }
+    }
+    let script: Int? = Runners.all.firstIndex { $0 == ProgramScript.self }
+    var begun: Int = 0
+    for reading in all.sorted(by: { ($0.line, $0.runner) < ($1.line, $1.runner) }) {
+      while begun < runs.count, runs[begun].run.first <= reading.line { begun += 1 }
+      let owners: [Int] = Self.owners(
+        of: reading.line, from: runs[..<begun].last, before: runs[begun...].first)
+      guard owners.isEmpty || owners.contains(reading.runner) || reading.runner == script else {
+        continue
+      }
+      let isTaken: Bool =
+        readings.last.map { $0.line == reading.line && $0.runner != reading.runner } ?? false
+      if !isTaken { readings.append(reading) }
+    }
+  }
+
+  /// The recognised runs that lie in no other, in the order of the log.
+  private static func outermostRuns(in transcripts: [Transcript]) -> [OwnedRun] {
+    let recognised: [OwnedRun] = transcripts.enumerated().flatMap { runner, transcript in
+      transcript.runs.filter(\.isRecognised).map { (runner: runner, run: $0) }
+    }
+    var outermost: [OwnedRun] = []
+    for var next in recognised.sorted(by: { $0.run.first < $1.run.first }) {
+      if let previous = outermost.last?.run, next.run.first <= previous.last {
+        // A run that ends after the previous one is real, and only its seeming start was printed.
+        guard next.run.isComplete, next.run.last > previous.last else { continue }
+        next.run.first = previous.last + 1
+      }
+      outermost.append(next)
+    }
+    return outermost
+  }
+
+  /// The runners to which a line may belong, given the latest run that began by then and the next one.
+  private static func owners(of line: Int, from latest: OwnedRun?, before next: OwnedRun?) -> [Int]
+  {
+    if let latest, line <= latest.run.last { return [latest.runner] }
+    var owners: [Int] = []
+    if let latest, latest.run.coversLaterLines || !latest.run.isComplete {
+      owners.append(latest.runner)
+    }
+    if let next, next.run.coversEarlierLines { owners.append(next.runner) }
+    return owners
+  }
+}

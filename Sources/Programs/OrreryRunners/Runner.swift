@@ -1,0 +1,54 @@
+import Text
+
+/// A test runner such as pytest, as a reader of its output.
+///
+/// Every runner is given every line of a log. It notes in its transcript where its own runs begin and end, and
+/// which events they have. `Attribution` then discards what other runners have read into those runs.
+protocol Runner {
+  init()
+
+  /// Reads the next line that is not blank.
+  mutating func read(_ line: OutputLine, into transcript: inout Transcript)
+
+  /// Adds the events that only the end of the log can settle.
+  mutating func finish(_ transcript: inout Transcript)
+
+  /// The name of the test whose failure a trimmed line would report in this runner's grammar, whatever its context.
+  static func failedTest(in text: String) -> String?
+
+  /// Whether a line is one with which the runner introduces its output about a test, other than a failure.
+  static func isHeading(_ line: String) -> Bool
+
+  /// What a line tells about when tests run, whatever its context.
+  static func timingHints(in line: OutputLine) -> [TimingHint]
+}
+
+extension Runner {
+  mutating func finish(_ transcript: inout Transcript) {}
+  static func failedTest(in text: String) -> String? { nil }
+  static func isHeading(_ line: String) -> Bool { false }
+  static func timingHints(in line: OutputLine) -> [TimingHint] { [] }
+}
+
+/// The runners that Orrery knows, and the union of their grammars.
+enum Runners {
+  /// If several runners read the same line outside any recognised run, the earliest in this list counts.
+  static var all: [any Runner.Type] {
+    [
+      ProgramScript.self, Pytest.self, Unittest.self, GoTest.self, CargoTest.self, Nextest.self,
+      GoogleTest.self, DotNetTest.self, Maven.self, Gradle.self, JUnitConsole.self, TAP.self,
+      NodeTest.self, Jest.self, Vitest.self, RSpec.self, Mocha.self, PHPUnit.self, Prove.self,
+      Minitest.self, CTest.self, PlainSummary.self,
+    ]
+  }
+
+  /// The name of the test whose failure a trimmed line reports in any runner's grammar.
+  static func failedTest(in text: String) -> String? {
+    all.lazy.compactMap { $0.failedTest(in: text) }.first?.trimmed
+  }
+
+  /// Whether any runner's output about a test, or its summary, could begin at a line.
+  static func isHeading(_ line: String) -> Bool {
+    all.contains { $0.isHeading(line) } || failedTest(in: line.trimmed) != nil
+  }
+}

@@ -1,0 +1,126 @@
+import ProtocolKit
+import Text
+
+/// The forms of pytest's lines, and the options that make it print them.
+extension Pytest {
+  /// The words by which `pytest -v` reports an outcome, each with the progress sign for the same outcome.
+  private static let outcomes: [(word: Substring, sign: Character)] = [
+    ("PASSED", "."), ("SKIPPED", "."), ("XFAIL", "."), ("XPASS", "."), ("FAILED", "F"),
+    ("ERROR", "E"),
+  ]
+
+  /// What the title of a report has if a fixture failed.
+  static let fixtureSigns: FixtureSigns = FixtureSigns(
+    setup: ["ERROR at setup of "], teardown: ["ERROR at teardown of "])
+
+  /// Adds the option by which pytest's summary names every test; nil if the command does not run pytest.
+  package static func namingEveryTest(in command: [String]) -> [String]? {
+    let names: [String] = command.map { String($0.split(separator: "/").last ?? "") }
+    guard let index = names.firstIndex(where: ["pytest", "pytest-3", "py.test"].contains),
+      index == 0 || ["-m", "run"].contains(command[index - 1])
+    else { return nil }
+    // An option of the user's comes later, and so overrides it.
+    return command[...index] + ["-rfEsp"] + command[(index + 1)...]
+  }
+
+  static func failedTest(in text: String) -> String? {
+    guard let rest = text.following("FAILED ") ?? text.following("ERROR ") else { return nil }
+    let path: String = String(rest.prefix { $0 != ":" && $0 != " " })
+    guard path.hasSuffix(".py") || rest.hasPrefix(path + "::") else { return nil }
+    let name: String = rest.before(" - ") ?? rest
+    // A parameter may hold what otherwise ends the name.
+    let whole: String = name.has("[") ? rest.before("] - ").map { $0 + "]" } ?? rest : name
+    return whole.after("scenario/") ?? whole
+  }
+
+  static func isHeading(_ line: String) -> Bool {
+    line.hasPrefix("___") || line.hasPrefix("_ ") && line.hasSuffix(" _") && !line.hasPrefix("_ _")
+      || beginsCapturedOutput(line)
+  }
+
+  /// Whether a line is a rule such as `--- Captured stdout call ---`.
+  static func beginsCapturedOutput(_ text: String) -> Bool {
+    text.hasPrefix("---") && text.has(" Captured ")
+  }
+
+  /// The title in a line such as `___ Shop.test_pay ___`; nil for any other line.
+  static func title(in text: String) -> String? {
+    guard text.hasPrefix("_"), text.hasSuffix("_"), !text.hasPrefix("_ _"),
+      let start = text.firstIndex(of: " "), let end = text.lastIndex(of: " "), start < end,
+      (text[..<start] + text[end...].dropFirst()).allSatisfy({ $0 == "_" })
+    else { return nil }
+    return String(text[start..<end].dropFirst())
+  }
+
+  /// The titles that the report about a test such as `a.py::Shop::test_pay` can have.
+  static func titles(of test: String, isError: Bool) -> [String] {
+    let path: String = test.before("[") ?? test
+    let parameters: Substring = test.dropFirst(path.count)
+    let title: String = path.split(separator: "::").dropFirst().joined(separator: ".") + parameters
+    return isError ? (fixtureSigns.setup + fixtureSigns.teardown).map { $0 + title } : [title]
+  }
+
+  /// The progress signs of a line such as `.sF [100%]`; nil for any other line.
+  static func signs(in text: String) -> String? {
+    guard text.hasSuffix("%]"), let signs = text.before(" [")?.trimmed else { return nil }
+    return signs.allSatisfy(".sxXFE".contains) ? signs : nil
+  }
+
+  /// Whether pytest wrote two progress signs for a test, as it does if the teardown fails.
+  static func signsTwice(for test: FailedTest) -> Bool {
+    test.fixturePhase == "teardown" && test.name.has("::")
+  }
+
+  /// The count in pytest's last line, which ends with a time such as `in 0.12s`, and lists no outcome with 0 tests.
+  static func totals(in line: OutputLine) -> TestCount? {
+    let words: [String] = line.words
+    guard let index = words.lastIndex(of: "in"), index + 2 < words.count, words[0] != "0",
+      Int(words[index + 1]) != nil, words[index + 2].count == 3, words[index + 2].hasSuffix("s")
+    else { return nil }
+    let outcomes: [String] = ["passed", "failed", "xpassed", "skipped", "xfailed", "deselected"]
+    let isEmpty: Bool =
+      words.starts(with: ["no", "tests"]) || line.counts(["warning", "warnings"])
+      || line.counts(["test", "tests"]) && words[2] == "collected"
+    return isEmpty || line.counts(outcomes) ? line.countByOutcome : nil
+  }
+
+  static func timingHints(in line: OutputLine) -> [TimingHint] {
+    let text: String = line.text
+    if text.hasPrefix("====") || totals(in: line) != nil {
+      let isOutside: Bool = text.has("session starts") || totals(in: line) != nil
+      return [isOutside ? .reportsEnd : .reportsBegin]
+    }
+    // These are the words of pytest-xdist.
+    var hints: [TimingHint] =
+      ["gw0 ", " workers [", "bringing up nodes"].contains(where: text.has) ? [.parallel] : []
+    let words: [Substring] = text.split(separator: " ")
+    if words.count == 1 || words.first?.contains("::") == true || text.hasSuffix("%]"),
+      let word = words.last(where: { $0.allSatisfy(\.isUppercase) }),
+      let sign = outcomes.first(where: { $0.word == word })?.sign
+    {
+      hints.append(.result(sign: sign))
+    }
+    return hints
+  }
+
+  /// Whether a heading is a line of the summary, whose message follows ` - `.
+  static func isSummaryLine(_ heading: String) -> Bool {
+    ["FAILED ", "ERROR "].contains(where: heading.hasPrefix)
+  }
+
+  /// The first of the last block of trimmed lines that pytest marks with `E`; nil if it marks none.
+  ///
+  /// Of chained exceptions, the one that ended the test comes last.
+  static func message(in lines: [String]) -> String? {
+    let isMarked = { (index: Int) -> Bool in
+      index >= 0 && (lines[index] == "E" || lines[index].hasPrefix("E  "))
+    }
+    return lines.indices.last { isMarked($0) && !isMarked($0 - 1) }
+      .map { String(lines[$0].dropFirst()).trimmed }
+  }
+
+  /// The statement in a line that pytest marks with `>` as the one that failed; nil for any other line.
+  static func failingStatement(in line: String) -> String? {
+    line.hasPrefix(">  ") ? String(line.dropFirst()).trimmed : nil
+  }
+}

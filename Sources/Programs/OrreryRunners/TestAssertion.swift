@@ -1,0 +1,199 @@
+import OrreryCapture
+import ProtocolKit
+import Text
+
+/// The texts by which a runner's report shows that a fixture failed, and not the test itself.
+struct FixtureSigns {
+  let setup: [String]
+  let teardown: [String]
+}
+
+/// Why a test failed and where, read from the report that its runner printed about it.
+///
+/// Signatures are computed from `error`, and baselines store them. So a report is delimited and read with the
+/// grammars of all runners in a fixed order, whichever runner wrote it.
+package struct TestAssertion {
+  /// A part of the log that may be the report about a test.
+  struct Report {
+    /// The index of its heading among the lines.
+    let index: Int
+    /// Higher for a report that is more surely about the test's own failure.
+    let rank: Int
+    let assertion: TestAssertion
+  }
+
+  /// The limits on the characters of a message and of a quoted statement, and on the words that identify an error.
+  ///
+  /// They trade telling errors apart against splitting one error by its data; changing them changes signatures.
+  private static let longestMessage: Int = 300
+  private static let longestStatement: Int = 80
+  private static let mostWords: Int = 8
+  /// What adds to a report's rank, each outweighing all that follow: the heading has the test's whole name, the
+  /// report names the test's file, and it is not about a teardown, which fails after the test.
+  private static let rankOfName: Int = 4
+  private static let rankOfFile: Int = 2
+  private static let rankOfTestBody: Int = 1
+
+  private static let sourceEndings: [String] = [
+    ".py", ".go", ".rs", ".java", ".kt", ".js", ".mjs", ".ts", ".rb", ".cc", ".cpp",
+  ]
+
+  private static let fixtureSigns: [FixtureSigns] = [
+    Pytest.fixtureSigns, Unittest.fixtureSigns, JUnitConsole.fixtureSigns,
+  ]
+  /// The words in a message that are followed by a value.
+  private static let beforeValues: [String] = [
+    "got", "want", "wanted", "expected", "was", "is", "found", "=", "==", "!=",
+  ]
+
+  /// The assertion's message, with its values.
+  package let message: String
+  /// A file in the scenario's folder and a line, as in `test_app.py:43`.
+  package let location: String?
+  /// `setup` or `teardown`, if it was a fixture that failed.
+  let fixturePhase: String?
+  /// What tells this failure from the test's others, without the values and line numbers that would split it.
+  let error: String?
+
+  /// The message followed by the location.
+  var text: String { message + (location.map { " (\($0))" } ?? "") }
+
+  /// Copies the error, the message and the fixture's phase to a failed test.
+  func describe(_ test: inout FailedTest) {
+    test.error = error
+    test.message = text
+    test.fixturePhase = fixturePhase
+  }
+
+  /// The parts of a log whose headings mention a test and which contain an assertion.
+  static func reports(of test: String, in lines: [String], hiding secrets: Secrets = Secrets())
+    -> [Report]
+  {
+    let name: String = Self.shortName(of: test)
+    let parts: [Substring] = test.split(separator: "::")
+    let title: String = parts.dropFirst().joined(separator: ".")
+    let file: String = String(parts.first?.split(separator: "/").last ?? "")
+    return lines.indices.compactMap { start in
+      guard lines[start].has(name), Runners.isHeading(lines[start]), names(name, in: lines[start])
+      else { return nil }
+      let section: [String] =
+        [lines[start]] + lines[(start + 1)...].prefix { !Runners.isHeading($0) }
+      guard let assertion = TestAssertion(section, hiding: secrets) else { return nil }
+      let isOwn: Bool = lines[start].has(title.isEmpty ? test : " \(title) _")
+      let namesFile: Bool = isOwn && section.contains { $0.has(file + ":") }
+      let rank: Int =
+        (isOwn ? rankOfName : 0) + (namesFile ? rankOfFile : 0)
+        + (assertion.fixturePhase == "teardown" ? 0 : rankOfTestBody)
+      return Report(index: start, rank: rank, assertion: assertion)
+    }
+  }
+
+  private init?(_ section: [String], hiding secrets: Secrets) {
+    guard let text = Self.message(in: Array(section.dropFirst()), below: section[0]) else {
+      return nil
+    }
+    let locations: [String] = section.compactMap(Self.location).map { secrets.masking($0) }
+    // Python lists the innermost frame last, and other languages list it first.
+    location = locations.last?.has(".py:") == true ? locations.last : locations.first
+    message = secrets.masking(text).clipped(to: Self.longestMessage)
+    let shows = { (signs: [String]) -> Bool in section.contains { signs.contains(where: $0.has) } }
+    fixturePhase =
+      shows(Self.fixtureSigns.flatMap(\.setup))
+      ? "setup" : shows(Self.fixtureSigns.flatMap(\.teardown)) ? "teardown" : nil
+    let head: String = message.before(": ")?.before(" [") ?? message.before(": ") ?? message
+    let type: String? =
+      message.hasPrefix("assert ")
+      ? "AssertionError" : !head.has(" ") && head.contains(where: \.isUppercase) ? head : nil
+    let statement: String? = Self.statement(in: section).map { secrets.masking($0) }
+    // The summary of pytest cuts a message where the line ends.
+    let words: String? =
+      section[0].has(" - ") && section[0].has("::")
+      ? nil : Self.words(of: type == head ? message.after(": ") ?? "" : message)
+    let known: [String] = [
+      type,
+      statement.map { "at \($0.clipped(to: Self.longestStatement))" } ?? words.map { "\"\($0)\"" },
+    ].compactMap(\.self)
+    error = known.isEmpty ? nil : known.joined(separator: " ")
+  }
+
+  /// The first words of a message; what follows a colon is mostly a value or the text of another error.
+  private static func words(of message: String) -> String? {
+    let text: String = message.following("assertion failed: ") ?? message.before(": ") ?? message
+    let all: [String] = text.split(separator: " ").map { String($0).before("=") ?? String($0) }
+    let kept: [String] = zip([""] + text.split(separator: " ").map(String.init), all)
+      .filter { !beforeValues.contains($0.0) || $0.1.contains { "\"'[]{}".contains($0) } }.map(\.1)
+    // Of a message that is all values, `shape` would keep them.
+    guard text.first?.isLetter == true else { return nil }
+    return kept.joined(separator: " ").shape?.split(separator: " ").prefix(mostWords).joined(
+      separator: " ")
+  }
+
+  /// The failing statement as Python's runners quote it: the innermost in the user's files, or else the test's.
+  private static func statement(in section: [String]) -> String? {
+    var (marked, own, ofTest): (String?, String?, String?) = (nil, nil, nil)
+    for (line, next) in zip(section, section.dropFirst() + [""]) {
+      marked = Pytest.failingStatement(in: line) ?? marked
+      guard line.hasPrefix("  File \"") || String(line.prefix { $0 != " " }).has(".py:") else {
+        continue
+      }
+      let source: String? = line.has(" in ") && next.hasPrefix("    ") ? next.trimmed : marked
+      if location(in: line) != nil { own = source ?? own }
+      ofTest =
+        [" in test", " in setUp", " in tearDown"].contains(where: line.has)
+        ? source : ofTest ?? marked
+    }
+    return own ?? ofTest
+  }
+
+  /// The function's name in `test_app.py::Shop::test_one` or in `test_one (app.Shop.test_one)`.
+  private static func shortName(of test: String) -> String {
+    String((test.before(" (") ?? test).split(separator: "::").last ?? "")
+  }
+
+  /// Whether a line contains a name as a whole identifier.
+  private static func names(_ name: String, in line: String) -> Bool {
+    line.ranges(of: name).contains { range in
+      [line[..<range.lowerBound].last, line[range.upperBound...].first].allSatisfy { next in
+        next.map { !$0.isLetter && !$0.isNumber && $0 != "_" } ?? true
+      }
+    }
+  }
+
+  /// The message of the error in the lines below a heading; nil if they have none.
+  private static func message(in section: [String], below heading: String) -> String? {
+    let lines: [String] = section.map(\.trimmed)
+    if CargoTest.isHeading(heading) { return lines.first }
+    if Pytest.isSummaryLine(heading) { return heading.after(" - ") }
+    if let message = Pytest.message(in: lines) { return message }
+    if let start = Unittest.lastTraceback(in: section) {
+      return section[(start + 1)...].first { !$0.isIndented && !$0.isEmpty }
+    }
+    if heading.has("not ok"), let message = TAP.message(in: lines) { return message }
+    return lines.first(where: \.namesException)
+      ?? GoTest.message(in: lines)
+      ?? lines.first { line in ["expect", "error: "].contains(where: line.lowercased().hasPrefix) }
+  }
+
+  /// The file and line that a line names; nil if it names none, or one of a library, which has an absolute path.
+  private static func location(in line: String) -> String? {
+    let text: String = line.trimmed.replacing("\", line ", with: ":")
+    for word in text.split(whereSeparator: " \"'(),".contains) {
+      let parts: [Substring] = word.trimmingPrefix("file://").split(separator: ":")
+      guard parts.count > 1, sourceEndings.contains(where: parts[0].hasSuffix),
+        let number = Int(parts[1])
+      else { continue }
+      let path: String = String(parts[0]).after("/scenario/") ?? String(parts[0])
+      let isOwn: Bool = !["/", ".."].contains(where: path.hasPrefix) && !path.has("-packages/")
+      if isOwn, !text.has("org.junit") { return "\(path):\(number)" }
+    }
+    return nil
+  }
+}
+
+extension [TestAssertion.Report] {
+  /// The assertion of the first report with the highest rank; nil if there is no report.
+  var best: TestAssertion? {
+    let highest: Int? = map(\.rank).max()
+    return first { $0.rank == highest }?.assertion
+  }
+}

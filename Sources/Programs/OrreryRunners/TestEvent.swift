@@ -1,0 +1,81 @@
+/// Identifies one test in the log of a test program.
+struct TestID: Comparable {
+  /// The test's name as its runner prints it.
+  var name: String
+  /// Tells tests with equal names apart: the number of the line at which the test's package, file or program began.
+  ///
+  /// It is zero if the runner's names are unique, so that every mention of a name means the same test.
+  var scope: Int = 0
+
+  static func < (left: TestID, right: TestID) -> Bool {
+    (left.name, left.scope) < (right.name, right.scope)
+  }
+}
+
+/// One fact that a test runner reports in its output.
+enum TestEvent {
+  /// A test has started, or is mentioned without an outcome that Orrery reads.
+  case began(TestID)
+  case passed(TestID)
+  case failed(TestID, FailureTiming)
+  /// A test was skipped; some runners give only its name, and some only the reason.
+  case skipped(TestID?, reason: String?)
+  /// The line heads the runner's report about a failed test.
+  case reportBegan(TestID)
+  /// The title of a failure's report, which stands in for the test's name if the log names no failed test.
+  case reportTitle(String)
+  /// A test has ended, in a line that is only used for counting, such as one of pytest's dots.
+  case counted(isSkipped: Bool)
+  /// The runner's own count of the tests in one run.
+  case totals(TestCount)
+  /// A package or project has no tests.
+  case foundNoTests
+  /// A package has run tests, and the runner may not say how many.
+  case ranUncountedTests
+  /// The runner exits with this code if it finds no test.
+  case exitsWithoutTests(code: Int32)
+
+  /// The test that the event is about; nil if it names none.
+  var test: TestID? {
+    switch self {
+    case .began(let test), .passed(let test), .failed(let test, _), .reportBegan(let test): test
+    case .skipped(let test, _): test
+    default: nil
+    }
+  }
+
+  var isFailure: Bool { if case .failed = self { true } else { false } }
+  var isTotals: Bool { if case .totals = self { true } else { false } }
+}
+
+/// What the line that reports a failure tells about when the test ran.
+enum FailureTiming {
+  /// The line tells nothing.
+  case unknown
+  /// The line is in a summary that lists failures in the order of their earlier progress signs, such as `F`.
+  case bySign(Character)
+  /// The test has just ended, and began after the previous result or at the latest its printed duration ago.
+  case sincePreviousResult
+  /// The test has just ended, and only its printed duration tells when it began.
+  case byDuration
+  /// The test has just ended, and began when the runner started the line, or else with the program.
+  case sinceStartOfLine
+}
+
+/// What a line that reports no failure tells about when tests run.
+enum TimingHint: Equatable {
+  /// No test that is reported later has begun before this line.
+  case boundary
+  /// A test has ended with the outcome for which the progress sign `.`, `F` or `E` stands.
+  case result(sign: Character)
+  /// The line contains no progress signs, although it may look so.
+  case hasNoSigns
+  /// Reports follow, in which no line shows progress.
+  case reportsBegin
+  /// The lines that follow may show progress again.
+  case reportsEnd
+  /// Tests run in parallel, so one result does not mark the start of the next test.
+  case parallel
+  /// The runner held back the output of a package that took this long, such as `3.5s`.
+  case heldBack(duration: String)
+}

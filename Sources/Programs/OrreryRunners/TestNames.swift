@@ -1,0 +1,82 @@
+import Determinism
+import OrreryCapture
+import ProtocolKit
+import Text
+
+/// Gives each test of a log a name that no other test in it has, and knows which test each line is about.
+struct TestNames {
+  /// A longer name is cut, so that a generated parameter cannot fill a report.
+  private static let longestName: Int = 200
+
+  private struct Known {
+    let id: TestID
+    let suite: String?
+    let runner: Int
+  }
+
+  /// The tests that have each name, in the order of their scopes.
+  private var namesakes: SortedMap<String, [Known]> = SortedMap()
+  private var owners: SortedMap<Int, TestID> = SortedMap()
+
+  init(in readings: [Attribution.Reading], transcripts: [Transcript]) {
+    var mentions: [(name: String, known: Known)] = []
+    for reading in readings {
+      guard let id = reading.event.test else { continue }
+      owners[reading.line] = id
+      let known: Known = Known(
+        id: id, suite: transcripts[reading.runner].suiteNames[id.scope], runner: reading.runner)
+      mentions.append((id.name.clipped(to: Self.longestName), known))
+    }
+    // In sorted order each insertion is at the end of the map, and a repeated mention follows the first.
+    for mention in mentions.sorted(by: { ($0.name, $0.known.id) < ($1.name, $1.known.id) })
+    where namesakes[mention.name]?.last?.id != mention.known.id {
+      namesakes[mention.name, default: []].append(mention.known)
+    }
+  }
+
+  /// The test that the line with that number is about; nil if its runner has not said.
+  func owner(ofLine line: Int) -> TestID? { owners[line] }
+
+  /// Whether Go's runner has reported the test.
+  func isGoTest(_ id: TestID) -> Bool {
+    namesakes[id.name.clipped(to: Self.longestName)]?.first { $0.id == id }
+      .map { Runners.all[$0.runner] == GoTest.self } ?? false
+  }
+
+  /// The name and suite of a test, with a qualifier if other tests of the log have that name.
+  func test(_ id: TestID, hiding secrets: Secrets = Secrets()) -> FailedTest {
+    let name: String = id.name.clipped(to: Self.longestName)
+    var test: FailedTest = FailedTest(secrets.masking(name))
+    let all: [Known] = namesakes[name] ?? []
+    guard let index = all.firstIndex(where: { $0.id == id }) else { return test }
+    let suite: String? = all[index].suite
+    test.suite = suite.map { secrets.masking($0.clipped(to: Self.longestName)) }
+    test.occurrence = all[...index].count { $0.suite == suite }
+    guard all.count > 1 else { return test }
+    let needsNumber: Bool = suite == nil || all.count { $0.suite == suite } > 1
+    test.qualifier = [test.suite, needsNumber ? String(test.occurrence) : nil].compactMap(\.self)
+      .joined(separator: ", ")
+    return test
+  }
+
+  /// Numbers the failed tests whose names differ only in a secret, so that they stay distinct when masked.
+  static func numberingSecretTwins(in readings: [Attribution.Reading], of log: TestLog)
+    -> [Attribution.Reading]
+  {
+    guard !log.secrets.isEmpty else { return readings }
+    var spellings: SortedMap<String, [String]> = SortedMap()
+    return readings.map { reading in
+      guard case .failed(var test, let timing) = reading.event else { return reading }
+      let masked: String = log.secrets.masking(test.name)
+      guard masked.has("*") else { return reading }
+      let spelling: String = log.unmaskedNames[reading.line] ?? test.name
+      let known: [String] = spellings[masked] ?? []
+      let index: Int = known.firstIndex(of: spelling) ?? known.count
+      if index == known.count { spellings[masked] = known + [spelling] }
+      if index > 0 { test.name += " (\(index + 1))" }
+      var numbered: Attribution.Reading = reading
+      numbered.event = .failed(test, timing)
+      return numbered
+    }
+  }
+}

@@ -1,0 +1,160 @@
+import Determinism
+package import OrreryCapture
+import Text
+
+/// Works out when each failed test ran, from the moments at which its runner's output grew.
+///
+/// A step of the program may end one test and begin the next, so a span has the whole step at either end.
+package struct TestTimeline {
+  private typealias Span = ClosedRange<Moment>
+
+  /// The beginnings of words and paths that would otherwise be taken for progress signs.
+  private static let words: [String] = ["ERR", "Err", "Exc", "FA", "Fa", "../", "./"]
+  /// How much longer than its printed duration a test may have run, since runners round to 1 ms or to 0.01 s.
+  private static let roundingOfMilliseconds: Nanoseconds = .milliseconds(1)
+  private static let roundingOfSeconds: Nanoseconds = .milliseconds(5)
+  /// A larger number is no duration, and would overflow as nanoseconds.
+  private static let durationLimit: Int64 = 1_000_000_000
+
+  /// The end of each step of the program.
+  private var steps: [Moment] = []
+  /// The length in bytes of the unfinished line after each step that added to it.
+  private var growth: [(length: Int, moment: Moment)] = []
+  /// The earliest moment at which the next test to end may have begun.
+  private var begin: Moment
+  /// The progress signs of pytest, unittest and RSpec, such as `.` and `F`, each with the span of its test.
+  private var signs: [(sign: Character, span: Span)] = []
+  /// The lines of summaries, which list the failures in the order of their signs.
+  private var summarised: [(sign: Character, line: Int)] = []
+  /// The lines that reported a failure as soon as the test had ended.
+  private var prompt: [(line: Int, span: Span)] = []
+  private var isInReports: Bool = false
+  private var isParallel: Bool = false
+
+  /// Creates the timeline of a program that starts at that moment.
+  package init(from start: Moment) { (begin, steps) = (start, [start]) }
+
+  private var now: Moment { steps[steps.count - 1] }
+
+  /// Notes the end of a step of the program, before the lines of that step are added.
+  package mutating func step(to moment: Moment) { steps.append(moment) }
+
+  /// Notes the length of the unfinished line, after the lines of a step have been added.
+  package mutating func note(unended length: Int) {
+    if length > growth.last?.length ?? 0 { growth.append((length, now)) }
+  }
+
+  /// Takes a line, both as it was written and as runners read it; `failure` is nil unless it reports one.
+  mutating func add(_ text: String, as line: OutputLine, reporting failure: FailureTiming?) {
+    defer { growth = [] }
+    if let failure { return add(failure, in: line) }
+    let hints: [TimingHint] = Runners.all.flatMap { $0.timingHints(in: line) }
+    var result: Character?
+    for hint in hints {
+      switch hint {
+      case .boundary: begin = now
+      case .result(let sign): result = result ?? sign
+      case .reportsBegin, .reportsEnd: isInReports = hint == .reportsBegin
+      case .parallel: isParallel = true
+      case .heldBack(let duration): widenLatestSpans(by: duration)
+      case .hasNoSigns: continue
+      }
+    }
+    guard !isInReports, !hints.contains(.hasNoSigns) else { return }
+    if let result { add(result, at: now) } else { readSigns(in: text) }
+  }
+
+  /// Lets the failures that were reported in this step begin up to a duration ago.
+  private mutating func widenLatestSpans(by duration: String) {
+    guard let start = step(before: duration[...]) else { return }
+    for index in prompt.indices where prompt[index].span.upperBound == now {
+      prompt[index].span = min(start, prompt[index].span.lowerBound)...now
+    }
+  }
+
+  /// Reads the progress signs at the start of a line, or after a Python file's name; a test may print after them.
+  private mutating func readSigns(in text: String) {
+    let line: [UInt8] = Array(text.withoutColors.utf8)
+    let ends: [(length: Int, moment: Moment)] = growth.map {
+      (String(decoding: text.utf8.prefix($0.length), as: UTF8.self).withoutColors.utf8.count, $0.1)
+    }
+    let path: ArraySlice<UInt8> = line.prefix { $0 != UInt8(ascii: " ") }
+    let start: Int = path.suffix(3).elementsEqual(".py".utf8) ? path.count + 1 : 0
+    let run: ArraySlice<UInt8> = line.dropFirst(start).prefix(while: ".sxXFE".utf8.contains)
+    for index in run.indices {
+      // A word or a path may begin like signs, but is written at once.
+      let end: (length: Int, moment: Moment) = ends.first { $0.length > index } ?? (line.count, now)
+      let rest: ArraySlice<UInt8> = line.prefix(end.length).dropFirst(index)
+      let next: UInt8 = rest.dropFirst(run.endIndex - index).first ?? 0
+      let mayBeWord: Bool =
+        index == start && line[index] != UInt8(ascii: ".") || line[index] >= UInt8(ascii: "a")
+      if Self.words.contains(where: { rest.starts(with: $0.utf8) })
+        || mayBeWord && Character(Unicode.Scalar(next)).isLetter
+      {
+        return
+      }
+      add(Character(Unicode.Scalar(line[index])), at: end.moment)
+    }
+  }
+
+  private mutating func add(_ sign: Character, at moment: Moment) {
+    signs.append((sign, min(begin, moment)...moment))
+    if !isParallel { begin = moment }
+  }
+
+  private mutating func add(_ failure: FailureTiming, in line: OutputLine) {
+    let duration: Substring? =
+      line.text.hasSuffix("s)") ? line.text.split(separator: "(").last : nil
+    let timed: Moment? = duration.flatMap(step(before:))
+    var start: Moment
+    switch failure {
+    case .unknown: return
+    case .bySign(let sign): return summarised.append((sign, line.number))
+    case .sincePreviousResult: start = min(timed ?? begin, begin)
+    case .byDuration: start = timed ?? begin
+    case .sinceStartOfLine: start = growth.first?.moment ?? steps[0]
+    }
+    // Subtests are reported together with their parent, and Maven's tests with their class.
+    if let previous = prompt.last?.span, previous.upperBound == now {
+      start = min(start, previous.lowerBound)
+    }
+    prompt.append((line.number, start...now))
+    begin = now
+  }
+
+  /// The last step that lies a printed duration such as `1.20s` or `3 ms` back; nil if the text is no duration.
+  private func step(before duration: Substring) -> Moment? {
+    let parts: [Substring] = duration.prefix { $0.isNumber || $0 == "." }.split(separator: ".")
+    guard let whole = parts.first.flatMap({ Int64($0) }), whole < Self.durationLimit else {
+      return nil
+    }
+    let thousandths: Int64 =
+      whole * 1_000 + (Int64((parts.dropFirst().joined() + "000").prefix(3)) ?? 0)
+    let length: Nanoseconds =
+      duration.contains("ms")
+      ? .microseconds(thousandths) + Self.roundingOfMilliseconds
+      : .milliseconds(thousandths) + Self.roundingOfSeconds
+    return steps.last { now.time - $0.time >= length.count } ?? steps[0]
+  }
+
+  /// When the test ran whose failure `lines` report; `all` are the lines of all real failures.
+  ///
+  /// It is nil if the output does not tell, as when it has more or fewer signs than the summary has failures.
+  func span(ofFailureAt lines: [Int], among all: [Int], hasSecondSign: Bool) -> ClosedRange<Moment>?
+  {
+    var span: Span? = prompt.first { lines.contains($0.line) }?.span
+    // The failure of a test itself counts before the error of its teardown.
+    for sign in "FE" where span == nil {
+      let listed: [Int] = summarised.filter { $0.sign == sign }.map(\.line).filter(all.contains)
+      let indices: [Int] = signs.indices.filter { signs[$0].sign == sign }
+      guard let number = listed.firstIndex(where: lines.contains) else { continue }
+      guard listed.count == indices.count else { return nil }
+      let first: Int = max(0, indices[number] - (hasSecondSign ? 1 : 0))
+      let end: Moment = signs[indices[number]].span.upperBound
+      span = min(signs[first].span.lowerBound, end)...end
+    }
+    return span.map {
+      Moment(event: $0.lowerBound.event, time: $0.lowerBound.time, serial: 0)...$0.upperBound
+    }
+  }
+}

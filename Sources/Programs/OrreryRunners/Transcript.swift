@@ -1,0 +1,111 @@
+import Determinism
+
+/// What one runner has read in a log: its events, and the ranges of lines that it takes for its own runs.
+struct Transcript {
+  /// An event with the number of the line that reports it.
+  struct Entry {
+    let line: Int
+    var event: TestEvent
+  }
+
+  /// The lines of one invocation of a runner, including what its tests printed.
+  struct Run {
+    var first: Int
+    var last: Int
+    /// Whether a banner or a summary has shown that the runner really wrote these lines.
+    var isRecognised: Bool
+    /// Whether the runner has reached its end; otherwise it crashed or hung, and later lines are its own too.
+    var isComplete: Bool = false
+    /// Whether its tests may have printed before `first`, as under a runner without a banner.
+    var coversEarlierLines: Bool
+    /// Whether its tests' output may follow `last`, as in reports after the summary.
+    var coversLaterLines: Bool = false
+  }
+
+  private(set) var entries: [Entry] = []
+  private(set) var runs: [Run] = []
+  /// The name of the package, file or group for each scope of a `TestID` that has one.
+  var suiteNames: SortedMap<Int, String> = SortedMap()
+  /// The number of the line that is being read.
+  private var line: Int = 0
+  /// How the line that is being read reports a failure; nil if it reports none.
+  private(set) var failureTiming: FailureTiming?
+
+  /// Whether a run has begun and not ended.
+  var isInRun: Bool { runs.last?.isComplete == false }
+  /// Whether the current run has been recognised, so that only its own grammar applies.
+  var isInRecognisedRun: Bool { isInRun && runs.last?.isRecognised == true }
+  /// The first line after this runner's previous run.
+  var lineAfterPreviousRun: Int { (runs.dropLast(isInRun ? 1 : 0).last?.last ?? 0) + 1 }
+
+  /// Prepares for reading the line with that number.
+  mutating func advance(to number: Int) {
+    line = number
+    failureTiming = nil
+  }
+
+  /// Records an event of the current line.
+  mutating func emit(_ event: TestEvent) {
+    entries.append(Entry(line: line, event: event))
+    if case .failed(_, let timing) = event { failureTiming = timing }
+    if isInRun { extendRun() }
+  }
+
+  /// Records an event of an earlier line.
+  mutating func emit(_ event: TestEvent, at earlier: Int) {
+    entries.append(Entry(line: earlier, event: event))
+  }
+
+  /// The entries from a line on.
+  func entries(since first: Int) -> ArraySlice<Entry> {
+    entries[((entries.lastIndex { $0.line < first } ?? -1) + 1)...]
+  }
+
+  /// Takes back entries from a line on, which have turned out to be what a test printed.
+  mutating func withdraw(since first: Int, where isPrinted: (Entry) -> Bool) {
+    let recent: ArraySlice<Entry> = entries(since: first)
+    let kept: [Entry] = recent.filter { !isPrinted($0) }
+    guard kept.count < recent.count else { return }
+    entries.replaceSubrange(recent.indices, with: kept)
+  }
+
+  /// Begins a run at the current line; a banner proves that it is one, and that nothing earlier belongs to it.
+  mutating func beginRun(hasBanner: Bool) {
+    if runs.last?.isRecognised == false { runs.removeLast() }
+    runs.append(
+      Run(first: line, last: line, isRecognised: hasBanner, coversEarlierLines: !hasBanner))
+  }
+
+  /// Begins a run without a banner, unless one is going on.
+  mutating func enterRun() { if !isInRun { beginRun(hasBanner: false) } }
+
+  /// Notes that the current line proves the current run to be this runner's.
+  mutating func recogniseRun() {
+    enterRun()
+    extendRun()
+    runs[runs.count - 1].isRecognised = true
+  }
+
+  /// Ends the current run at the current line, which proves it to be this runner's.
+  mutating func endRun(coveringLaterLines: Bool = false) {
+    recogniseRun()
+    runs[runs.count - 1].isComplete = true
+    runs[runs.count - 1].coversLaterLines = coveringLaterLines
+  }
+
+  /// Adds the current line to the latest run, even if that has ended.
+  mutating func extendRun() { if !runs.isEmpty { runs[runs.count - 1].last = line } }
+
+  /// Notes that the tests of the latest run may have printed before its banner.
+  mutating func coverEarlierLines() {
+    if !runs.isEmpty { runs[runs.count - 1].coversEarlierLines = true }
+  }
+
+  /// Goes on with the run that contains an earlier line, since what seemed to end it was printed by a test.
+  mutating func resumeRun(containing earlier: Int) {
+    while runs.count > 1, runs[runs.count - 1].first > earlier { runs.removeLast() }
+    guard !runs.isEmpty else { return }
+    runs[runs.count - 1].isComplete = false
+    extendRun()
+  }
+}
