@@ -67,6 +67,8 @@ import Testing
   @Test func `a finding keeps the line that names a panic`() {
     var log = StandardErrorLog()
     for line in ["old", "panic: nil map"] + (1...20).map({ "\tframe \($0)" }) { log.add(line) }
-    #expect(log.words.hasPrefix("its stderr ends with [panic: nil map | ... | frame 15 |"))
+    #expect(
+      log.quote(calling: "stderr").text.hasPrefix(
+        "its stderr ends with [panic: nil map | ... | frame 15 |"))
   }
 }

@@ -11,7 +11,7 @@ struct ErrorExcerptTests {
       for number in 1...30 { log.add("step \(number) is done") }
       for line in part.split(separator: "\n") { log.add(String(line)) }
     }
-    return log.reason(ofStart: true)
+    return log.reason(ofStart: true).text
   }
 
   @Test(arguments: [
@@ -111,7 +111,7 @@ struct ErrorExcerptTests {
     var log = ServerLog()
     log.add("TypeError: REASON")
     for _ in 1...9 { log.add("    at f (a.js:1:1)") }
-    #expect(log.ending == "its log ends with [TypeError: REASON] and a stack trace")
+    #expect(log.ending.text == "its log ends with [TypeError: REASON] and a stack trace")
   }
 
   @Test(arguments: [
@@ -149,7 +149,7 @@ struct ErrorExcerptTests {
     var log = ServerLog()
     log.add("ERROR: REASON")
     for number in 1...7_000 { log.add("\(number)") }
-    #expect(log.reason(ofStart: true).contains("REASON"))
-    #expect(!log.reason(ofStart: false).contains("REASON"))
+    #expect(log.reason(ofStart: true).text.contains("REASON"))
+    #expect(!log.reason(ofStart: false).text.contains("REASON"))
   }
 }

@@ -55,7 +55,7 @@ public struct Caveats: Hashable, Sendable {
   public var metrics: [Metric] = []
 
   /// What a reader of any finding of this run should know too, in sentences.
-  package var remarks: [String] = []
+  package var remarks: [Remark] = []
 
   /// A property that the programs of a run declare themselves.
   package struct Claim: Hashable, Sendable {
@@ -76,6 +76,8 @@ public struct Caveats: Hashable, Sendable {
     package let kind: Kind
     /// When it was violated, if the run went on afterwards; it then comes before all other findings.
     package var instant: Instant?
+    /// The facts behind the kind and detail of a violation; nil for any other claim.
+    @Boxed package var subject: FindingSubject? = nil
 
     package init(_ name: String, kind: Kind) {
       (self.name, self.kind) = (name, kind)

@@ -14,6 +14,9 @@ public struct InvariantViolation: Error, Hashable, Sendable {
   /// Whether the run ended at something that Orrery cannot simulate, which leaves the rule undecided.
   package var isBeyondSimulation: Bool = false
 
+  /// The facts behind `kind` and `detail`; only violations by external programs have them.
+  @Boxed package var subject: FindingSubject? = nil
+
   /// Creates a violation.
   public init(property: String, kind: String, detail: Sentence) {
     self.property = property
@@ -26,6 +29,17 @@ public struct InvariantViolation: Error, Hashable, Sendable {
     self.init(
       property: "recovery", kind: "a node refused its own journal",
       detail: "\(node) refused journal record \(failure.position.count): \(failure.reason)")
+  }
+}
+
+extension FindingSubject {
+  /// The virtual time at which the violation showed; nil if it was found after the run.
+  package var instant: Instant? { nanosecondsSinceStart.map { .start + Nanoseconds($0) } }
+
+  /// Records when the violation showed.
+  package mutating func show(at instant: Instant, event: UInt64? = nil) {
+    nanosecondsSinceStart = (instant - .start).count
+    self.event = event
   }
 }
 

@@ -55,6 +55,8 @@ public struct RunReport: Encodable, Hashable, Sendable {
     public var breach: String?
     /// Why the seed does not repeat this run of an external program; absent if it does.
     public var replay_obstacle: ReplayObstacle?
+    /// The node, test or value that the violation concerns; absent for a built-in system.
+    var subject: SubjectReport?
   }
 
   /// The version of this schema.
@@ -191,6 +193,7 @@ extension RunReport.FindingReport {
     contract = finding.breach == nil ? "inside" : "outside"
     breach = finding.breach
     replay_obstacle = finding.replayObstacle
+    subject = SubjectReport(of: finding)
   }
 }
 

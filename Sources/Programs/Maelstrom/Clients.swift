@@ -191,6 +191,7 @@ struct Clients: StateMachine {
       let detail = "answered \(body.line.clipped(to: 200)) with \(packet.text.clipped(to: 200))"
       if let (anomaly, why) = error.anomaly {
         throw Rule("log", why, because: why).broken(anomaly, detail: "\(sender) \(detail): \(why)")
+          .observed(at: sender)
       }
       let misbehaviour = Misbehaviour(
         rule: .wellFormed, kind: "answered \(type) without \(error.expectation)", detail: detail)

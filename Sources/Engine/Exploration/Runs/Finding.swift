@@ -1,7 +1,8 @@
 import Determinism
+import ProtocolKit
 
 /// A violation that one seed shows, with the signature that groups alike ones.
-public struct Finding: Codable, Hashable, Sendable {
+public struct Finding: Hashable, Sendable {
   /// The property that was violated.
   public let property: String
   /// How it was violated, in one sentence with roles instead of names.
@@ -16,8 +17,12 @@ public struct Finding: Codable, Hashable, Sendable {
   ///
   /// A hash of scenario, property, kind and whether the contract was kept; never of seeds, times, values or hosts.
   public let signature: String
-  /// That of a failed test without its error, which is how releases up to 0.4.0 knew it.
+  /// For a failed test with an error, the signature of that test without one, as releases up to 0.4.0 computed it.
   package let formerSignature: String?
+  /// For a failed test, the other signatures that releases up to 0.5.0 gave it; see `FailedTest.releasedSymptoms`.
+  package let releasedSignatures: [String]
+  /// The storage of `subject`.
+  @Boxed private(set) var storedSubject: FindingSubject?
 
   /// Why the seed does not repeat the run; nil if it does, or if that was not tried.
   public internal(set) var replayObstacle: ReplayObstacle?
@@ -33,14 +38,22 @@ public struct Finding: Codable, Hashable, Sendable {
   /// With a signature after it, the last setting in the name of a scenario that puts that finding first.
   package static let focus: String = "check.focus="
 
-  /// In the kind of a failed test, what parts its name from its error.
-  package static let testError: String = " with the error "
-
   /// Creates a finding of a scenario.
   public init(
     scenario: String, property: String, kind: String, detail: String, seed: UInt64,
     breach: String? = nil
   ) {
+    self.init(
+      scenario: scenario, property: property, kind: kind, detail: detail, seed: seed,
+      breach: breach, subject: nil)
+  }
+
+  /// Creates a finding that carries the facts behind its sentences.
+  init(
+    scenario: String, property: String, kind: String, detail: String, seed: UInt64,
+    breach: String?, subject: FindingSubject?
+  ) {
+    _storedSubject = Boxed(wrappedValue: subject)
     self.breach = breach
     self.property = property
     self.kind = kind
@@ -59,9 +72,8 @@ public struct Finding: Codable, Hashable, Sendable {
       return "F-\(digest.description.prefix(8))"
     }
     signature = sign(kind)
-    let error: Range<String.Index>? =
-      property == "test-passes" ? kind.firstRange(of: Self.testError) : nil
-    formerSignature = error.map { sign(String(kind[..<$0.lowerBound])) }
+    formerSignature = subject?.kindWithoutError.map(sign)
+    releasedSignatures = subject?.releasedKinds.map(sign) ?? []
   }
 
   /// A scenario's name or reference without that setting, which changes neither a run nor a signature.
@@ -82,12 +94,96 @@ public struct Finding: Codable, Hashable, Sendable {
   ///
   /// The kind of a failed test that names no error stands for any failure of that test.
   public func shows(_ property: String, by kind: String) -> Bool {
-    self.property == property
-      && (self.kind == kind || formerSignature != nil && self.kind.hasPrefix(kind + Self.testError))
+    guard self.property == property else { return false }
+    return self.kind == kind || subject?.kindWithoutError == kind
+      || subject?.releasedKinds.contains(kind) == true
   }
 
-  /// Whether one of some signatures, which an earlier release may have stored, stands for it.
-  package func isAmong(_ signatures: [String]) -> Bool {
-    signatures.contains { $0 == signature || $0 == formerSignature }
+  /// Every signature under which this or an earlier release may have stored the finding.
+  private var allSignatures: [String] {
+    [signature] + [formerSignature].compactMap(\.self) + releasedSignatures
   }
+
+  /// Whether one of some known findings stands for this one.
+  ///
+  /// Each entry is a signature, which an earlier release may have stored, or one of `entries(forKnown:test:suite:)`.
+  package func isAmong(_ known: [String]) -> Bool {
+    if allSignatures.contains(where: known.contains) { return true }
+    guard let test = subject?.test else { return false }
+    let own: [String] = [signature] + [formerSignature].compactMap(\.self)
+    // A test that was known before it had namesakes is the first of its name in the same suite.
+    let unqualified: [String] = test.occurrence == 1 ? releasedSignatures : []
+    return own.contains { known.contains(Self.entry($0, of: [test.name])) }
+      || unqualified.contains { known.contains(Self.entry($0, of: [test.name, test.suite ?? ""])) }
+  }
+
+  /// The entries by which `isAmong` knows a stored finding.
+  ///
+  /// If the stored finding names its test, the entries stand for that test only, whatever others share a signature.
+  package static func entries(forKnown signature: String, test: String?, suite: String?) -> [String]
+  {
+    guard let test else { return [signature] }
+    return [entry(signature, of: [test]), entry(signature, of: [test, suite ?? ""])]
+  }
+
+  private static func entry(_ signature: String, of names: [String]) -> String {
+    ([signature] + names).joined(separator: "\n")
+  }
+}
+
+extension Finding: Codable {
+  private enum CodingKeys: String, CodingKey {
+    case property, kind, detail, breach, seed, signature, formerSignature, releasedSignatures
+    case subject, replayObstacle, isFurther
+  }
+
+  /// Reads a finding, also one that a release without subjects has stored.
+  public init(from decoder: any Decoder) throws {
+    let fields: KeyedDecodingContainer<CodingKeys> = try decoder.container(keyedBy: CodingKeys.self)
+    property = try fields.decode(String.self, forKey: .property)
+    kind = try fields.decode(String.self, forKey: .kind)
+    detail = try fields.decode(String.self, forKey: .detail)
+    breach = try fields.decodeIfPresent(String.self, forKey: .breach)
+    seed = try fields.decode(UInt64.self, forKey: .seed)
+    signature = try fields.decode(String.self, forKey: .signature)
+    releasedSignatures =
+      try fields.decodeIfPresent([String].self, forKey: .releasedSignatures) ?? []
+    replayObstacle = try fields.decodeIfPresent(ReplayObstacle.self, forKey: .replayObstacle)
+    isFurther = try fields.decodeIfPresent(Bool.self, forKey: .isFurther)
+    let stored: FindingSubject? = try fields.decodeIfPresent(FindingSubject.self, forKey: .subject)
+    let released: ReleasedTestFinding? =
+      stored == nil ? ReleasedTestFinding(property: property, kind: kind, detail: detail) : nil
+    formerSignature =
+      released?.hasWrongFormerSignature == true
+      ? nil : try fields.decodeIfPresent(String.self, forKey: .formerSignature)
+    _storedSubject = Boxed(wrappedValue: stored ?? released?.subject)
+  }
+
+  /// Writes the fields that have a value.
+  public func encode(to encoder: any Encoder) throws {
+    var fields: KeyedEncodingContainer<CodingKeys> = encoder.container(keyedBy: CodingKeys.self)
+    try fields.encode(property, forKey: .property)
+    try fields.encode(kind, forKey: .kind)
+    try fields.encode(detail, forKey: .detail)
+    try fields.encodeIfPresent(breach, forKey: .breach)
+    try fields.encode(seed, forKey: .seed)
+    try fields.encode(signature, forKey: .signature)
+    try fields.encodeIfPresent(formerSignature, forKey: .formerSignature)
+    if !releasedSignatures.isEmpty {
+      try fields.encode(releasedSignatures, forKey: .releasedSignatures)
+    }
+    try fields.encodeIfPresent(subject, forKey: .subject)
+    try fields.encodeIfPresent(replayObstacle, forKey: .replayObstacle)
+    try fields.encodeIfPresent(isFurther, forKey: .isFurther)
+  }
+}
+
+extension FindingSubject {
+  /// The kind that the failed test would have without its error; nil if there is no test or no error.
+  fileprivate var kindWithoutError: String? {
+    test.flatMap { $0.error == nil ? nil : kind(of: $0.symptomWithoutError) }
+  }
+
+  /// The other kinds that releases up to 0.5.0 gave the failed test.
+  fileprivate var releasedKinds: [String] { test?.releasedSymptoms.map(kind(of:)) ?? [] }
 }

@@ -192,3 +192,24 @@ public struct ScenarioJudges: Sendable {
     self.goals = goals
   }
 }
+
+extension FindingSubject {
+  /// The anomalies that consist in work that was not done, or not in time.
+  private static let silentAnomalies: [String] = ["stalled", "late"]
+  /// The properties of which every violation is something that failed to happen.
+  private static let silentProperties: [String] = ["schedule-runs", "leader-elected"]
+
+  /// Creates the subject of an anomaly that violates a property of a history; `statement` describes the anomaly.
+  package init(_ anomaly: Anomaly?, violating property: String, statement: String) {
+    self.init(clauses: [statement])
+    self.anomaly = anomaly?.name
+    datum = anomaly?.subjects.value
+    isSilence =
+      Self.silentProperties.contains(property) || Self.silentAnomalies.contains(anomaly?.name ?? "")
+  }
+}
+
+extension [Subject] {
+  /// The first value of the workload among the things that a sentence speaks of.
+  var value: String? { first { $0.kind == "value" }?.name }
+}

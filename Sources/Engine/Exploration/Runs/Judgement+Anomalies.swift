@@ -32,7 +32,7 @@ extension Judgement {
         }
         violate(
           .always, property: kind.property, how: "acknowledged data was \(kind.participle)",
-          detail: first.occurrence.words, evidence: evidence(of: first, among: cases))
+          subject: subject(of: first), evidence: evidence(of: first, among: cases))
       } else {
         results.append(absence(of: kind, in: survey, wasCutShort: wasCutShort))
       }
@@ -65,6 +65,15 @@ extension Judgement {
     return Result(
       kind: .always, name: kind.property, status: .holds,
       detail: count == 0 ? "not exercised" : "", checked: count)
+  }
+
+  /// The facts about lost, duplicated or reordered data that the scenario forbids.
+  private func subject(of found: AnomalySurvey.Case) -> FindingSubject {
+    var subject: FindingSubject = FindingSubject(clauses: [found.occurrence.words])
+    subject.anomaly = found.occurrence.kind.participle
+    subject.datum = found.occurrence.detail.subjects.value
+    locate(&subject, at: found.operations)
+    return subject
   }
 
   private func evidence(of first: AnomalySurvey.Case, among all: [AnomalySurvey.Case]) -> Evidence {

@@ -108,8 +108,7 @@ extension Judgement {
 
   /// Whether the finding is about this property, and blames a read.
   private func isViolatedByRead(_ property: String) -> Bool {
-    guard let finding, finding.property == property else { return false }
-    return finding.kind == "no order allows a read" || finding.kind.hasPrefix("stale")
+    finding?.property == property && blamesRead
   }
 
   private var isOfStore: Bool {

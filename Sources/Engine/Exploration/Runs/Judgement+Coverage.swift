@@ -25,11 +25,13 @@ extension Judgement {
         return Self.waived(name, by: waiver.setting, checked: count)
       }
       let assumption: String? = caveats.assumptions.first { $0.rule == name }
-        .map { Result.assumptionPrefix + $0.setting }
-      return Result(
+        .map { "assumes \($0.setting)" }
+      var result: Result = Result(
         kind: .always, name: name, status: .holds,
         detail: count == 0 ? "not exercised" : assumption ?? "",
         checked: count)
+      result.restsOnSetting = assumption != nil
+      return result
     }
     for index in all.indices { all[index].isInvariant = true }
     return all
@@ -65,9 +67,10 @@ extension Judgement {
   private mutating func list(violated claim: Caveats.Claim, how: String, detail: String) {
     let name: String = claim.name
     results.removeAll { $0.name == name && $0.status != .violated }
+    var subject: FindingSubject = claim.subject ?? FindingSubject(clauses: [detail])
+    if let instant = claim.instant { subject.show(at: instant) }
     violate(
-      .always, property: name, how: how,
-      detail: claim.instant.map { "\(detail), at \($0)" } ?? detail,
+      .always, property: name, how: how, subject: subject,
       evidence: Evidence(
         detail: Sentence(detail), instant: claim.instant ?? world.now,
         rationale: rules.first { $0.slug == name }?.rationale))
@@ -80,7 +83,8 @@ extension Judgement {
     let doubt: Result = results[place]
     results[place] = Result(
       kind: doubt.kind, name: doubt.name, status: doubt.status,
-      detail: ([doubt.detail] + remarks).joined(separator: ". "), checked: doubt.checked)
+      detail: ([doubt.detail] + remarks.map(\.text)).joined(separator: ". "), checked: doubt.checked
+    )
   }
 
   /// Leaves the rule undecided under which the simulation gave up.

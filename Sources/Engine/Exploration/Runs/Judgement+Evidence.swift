@@ -31,6 +31,37 @@ extension Judgement {
       }, cycle: anomaly?.cycle ?? [])
   }
 
+  /// The facts about an operation that no order of the history allows.
+  func subject(of explanation: Explanation) -> FindingSubject {
+    let culprit: Operation = world.history.operations[explanation.operation.position]
+    var subject: FindingSubject = FindingSubject(
+      node: world.askers[explanation.operation.position].node,
+      clauses: [describe(culprit, explanation: explanation)])
+    subject.operation = culprit.invocation.function
+    return subject
+  }
+
+  /// The facts about an anomaly of the run's history.
+  func subject(of anomaly: Anomaly?, violating property: String) -> FindingSubject {
+    var subject: FindingSubject = FindingSubject(
+      anomaly, violating: property, statement: anomaly?.text ?? "")
+    locate(&subject, at: anomaly?.operations ?? [])
+    return subject
+  }
+
+  /// Adds what the operations of an anomaly tell: the client that asked last, and the job if they submit one.
+  func locate(_ subject: inout FindingSubject, at operations: [OperationID]) {
+    subject.node = operations.max().map { world.askers[$0.position].node }
+    let submission: Operation? = operations.map { world.history.operations[$0.position] }
+      .first { $0.invocation.function == "submit" }
+    subject.datum = subject.datum ?? submission.map { "\($0.invocation.key)" }
+  }
+
+  /// The name of a node's role; nil if the cluster has no such node.
+  func role(of node: NodeID) -> String? {
+    world.configuration.cluster.roles.first { $0.nodes.contains(node) }?.name
+  }
+
   func describe(_ culprit: Operation, explanation: Explanation) -> String {
     var result = ""
     if case .ok(let value) = culprit.completion, value != .none { result = " -> \(value)" }

@@ -21,6 +21,8 @@ struct Judgement {
   /// One for each signature, in the order of judging.
   private(set) var findings: [(finding: Finding, evidence: Evidence)] = []
   var finding: Finding? { findings.first?.finding }
+  /// Whether the first finding blames a read for an impossible or stale answer.
+  private(set) var blamesRead: Bool = false
   /// Whether a story may be told of a finding that is not the first.
   let explainsAll: Bool
   /// The names of the anomalies that have violated each property about a history.
@@ -32,7 +34,7 @@ struct Judgement {
   var longestOutage: Nanoseconds?
   var outageCircumstances: OutageCircumstances?
   let metrics: [Metric]
-  let remarks: [String]
+  let remarks: [Remark]
   private let clients: (troubles: ClientTroubles?, tests: [TestResult])
   private let nodeDigests: [NodeDigest]
   private let warnings: [RunWarning]
@@ -110,18 +112,33 @@ struct Judgement {
       reach: reach?.map { Outcome.NamedCount(name: $0.name, count: $0.count) })
   }
 
+  /// Records a violation of which nothing is known but its sentences.
   mutating func violate(
     _ kind: Result.Kind, property: String, how: String, detail: String,
     evidence: Evidence
   ) {
-    let detail = ([detail] + (finding == nil ? remarks : [])).joined(separator: ". ")
-    results.append(Result(kind: kind, name: property, status: .violated, detail: detail))
-    addFinding(of: property, how: how, detail: detail, evidence: evidence)
+    violate(
+      kind, property: property, how: how, subject: FindingSubject(clauses: [detail]),
+      evidence: evidence)
+  }
+
+  /// Records a violation as a result and as a finding; the run's first finding also gets its remarks.
+  mutating func violate(
+    _ kind: Result.Kind, property: String, how: String, subject: FindingSubject,
+    evidence: Evidence
+  ) {
+    var subject: FindingSubject = subject
+    if finding == nil {
+      subject.remarks = remarks
+      blamesRead = subject.operation == "read" || subject.anomaly?.hasPrefix("stale") == true
+    }
+    results.append(Result(kind: kind, name: property, status: .violated, detail: subject.detail))
+    addFinding(of: property, how: how, subject: subject, evidence: evidence)
   }
 
   /// Every violation has its own signature, so that a known one in a baseline hides no other.
   private mutating func addFinding(
-    of property: String, how: String, detail: String, evidence: Evidence
+    of property: String, how: String, subject: FindingSubject, evidence: Evidence
   ) {
     guard !findings.contains(where: { $0.finding.shows(property, by: how) }) else { return }
     var breach = contract?.firstBreach(
@@ -129,9 +146,11 @@ struct Judgement {
     if contract != nil, world.configuration.deliversDamage {
       breach = breach ?? "links that deliver damaged messages"
     }
+    var subject: FindingSubject = subject
+    subject.role = subject.role ?? subject.node.flatMap(role(of:))
     var found: Finding = Finding(
-      scenario: scenario, property: property, kind: how, detail: detail, seed: seed,
-      breach: breach)
+      scenario: scenario, property: property, kind: how, detail: subject.detail, seed: seed,
+      breach: breach, subject: world.deployment.programs == nil ? nil : subject)
     if finding != nil { found.isFurther = true }
     findings.append((found, evidence))
   }
@@ -141,9 +160,11 @@ struct Judgement {
     list(caveats.claims.filter { $0.instant != nil }, besides: violation)
     guard let violation else { return }
     if violation.property == "history" { anomalies.append((violation.property, violation.kind)) }
+    var subject: FindingSubject =
+      violation.subject ?? FindingSubject(clauses: [violation.detail.text])
+    subject.show(at: world.now, event: world.eventCount)
     violate(
-      .always, property: violation.property, how: violation.kind,
-      detail: "\(violation.detail), at event \(world.eventCount), \(world.now)",
+      .always, property: violation.property, how: violation.kind, subject: subject,
       evidence: Evidence(
         detail: violation.detail, instant: world.now,
         rationale: rules.first { $0.slug == violation.property }?.rationale,
@@ -183,7 +204,7 @@ struct Judgement {
       let culprit = world.history.operations[explanation.operation.position]
       violate(
         .always, property: property, how: "no order allows a \(culprit.invocation.function)",
-        detail: describe(culprit, explanation: explanation),
+        subject: subject(of: explanation),
         evidence: evidence(of: explanation, judge: judge))
     } else {
       // The signatures of built-in systems are pinned, and rest on the first that is listed.
@@ -193,12 +214,13 @@ struct Judgement {
       anomalies += found.prefix(1).map { (property, $0.name) }
       violate(
         .always, property: property, how: anomaly?.name ?? "the history is invalid",
-        detail: anomaly?.text ?? "", evidence: evidence(of: anomaly, judge: judge))
+        subject: subject(of: anomaly, violating: property),
+        evidence: evidence(of: anomaly, judge: judge))
       guard world.deployment.programs != nil else { return }
       for other in found where !anomalies.contains(where: { $0 == (property, other.name) }) {
         anomalies.append((property, other.name))
         addFinding(
-          of: property, how: other.name, detail: other.text,
+          of: property, how: other.name, subject: subject(of: other, violating: property),
           evidence: evidence(of: other, judge: judge))
       }
     }

@@ -39,3 +39,8 @@ extension Outcome {
   /// What went wrong for the drivers of real servers; nil if nothing did.
   package var clientTroubles: ClientTroubles? { clients }
 }
+
+extension Finding {
+  /// The facts from which `kind` and `detail` were rendered; nil unless the finding is about external programs.
+  package var subject: FindingSubject? { storedSubject }
+}

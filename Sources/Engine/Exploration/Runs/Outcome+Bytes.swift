@@ -14,6 +14,10 @@ extension Outcome.NamedCount: BinaryCodable {
 }
 
 extension Outcome.PropertyResult: BinaryCodable {
+  /// The bits of the number in which `isInvariant` and `restsOnSetting` are encoded.
+  private static let invariantFlag: UInt64 = 1
+  private static let settingFlag: UInt64 = 2
+
   /// Reads what is known about a property.
   public init(from reader: inout ByteReader) throws(DecodingFailure) {
     guard let kind = Kind(rawValue: try reader.readText()),
@@ -25,7 +29,9 @@ extension Outcome.PropertyResult: BinaryCodable {
     checked = count < 0 ? nil : Int(count)
     let setting = try reader.readText()
     waiver = setting.isEmpty ? nil : setting
-    isInvariant = try reader.readNumber() == 1
+    let flags: UInt64 = try reader.readNumber()
+    isInvariant = flags & Self.invariantFlag != 0
+    restsOnSetting = flags & Self.settingFlag != 0
   }
 
   /// Writes every field.
@@ -33,7 +39,7 @@ extension Outcome.PropertyResult: BinaryCodable {
     for text in [kind.rawValue, status.rawValue, name, detail] { writer.write(text) }
     writer.write(signed: Int64(checked ?? -1))
     writer.write(waiver ?? "")
-    writer.write(UInt64(isInvariant ? 1 : 0))
+    writer.write((isInvariant ? Self.invariantFlag : 0) | (restsOnSetting ? Self.settingFlag : 0))
   }
 }
 

@@ -49,6 +49,8 @@ public struct Outcome: Codable, Hashable, Sendable {
     public var waiver: String?
     /// Whether it is one of the system's own rules that did not break, which summaries only count.
     package var isInvariant: Bool = false
+    /// Whether the rule is promised only because of a setting, which `detail` then names.
+    var restsOnSetting: Bool = false
   }
 
   /// How many operations ended how.

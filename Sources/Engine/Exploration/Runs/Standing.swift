@@ -27,11 +27,9 @@ extension Outcome.PropertyResult {
     return status == .holds ? .held : .unknown
   }
 
-  static let assumptionPrefix: String = "assumes "
-
-  /// The setting that it rests on, as a clause, if it held only because of one.
+  /// A clause that names the setting on which the property rests, if it held only because of one.
   package var assumption: String? {
-    standing == .held && detail.hasPrefix(Self.assumptionPrefix) ? detail : nil
+    standing == .held && restsOnSetting ? detail : nil
   }
 
   /// Whether it makes the run inconclusive; a goal of a campaign does not.

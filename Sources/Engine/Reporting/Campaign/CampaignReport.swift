@@ -11,6 +11,7 @@ public enum CampaignReport {
     let property: String
     let violation: String
     let detail: String
+    let subject: SubjectReport?
     let scenario: String
     let seed: String
     let replay: String
@@ -21,6 +22,7 @@ public enum CampaignReport {
       property = group.example.property
       violation = group.example.kind
       detail = group.example.detail
+      subject = SubjectReport(of: group.example)
       scenario = group.scenario
       seed = RunReport.seedText(group.example.seed)
       self.replay = replay
@@ -37,6 +39,7 @@ public enum CampaignReport {
       let runs: Int
       let events: UInt64
       let detail: String
+      let subject: SubjectReport?
       let replay: String
     }
 
@@ -97,7 +100,8 @@ public enum CampaignReport {
           signature: group.example.signature, property: group.example.property,
           seed: RunReport.seedText(group.example.seed), scenario: group.scenario, runs: group.count,
           events: group.events,
-          detail: group.example.detail, replay: replay(group))
+          detail: group.example.detail, subject: SubjectReport(of: group.example),
+          replay: replay(group))
       }
       goals = Dictionary(
         result.goals.map { ($0.name, $0.runs) }, uniquingKeysWith: { max($0, $1) })

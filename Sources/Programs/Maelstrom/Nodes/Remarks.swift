@@ -30,9 +30,10 @@ struct Remarks: Sendable {
     )
   }
 
-  var sentences: [String] { mistakes.values + refusals.remarks(ending: Self.doubt) }
+  var sentences: [Remark] {
+    mistakes.values.map(Remark.init) + refusals.remarks(advising: ", and \(Self.realTime)")
+  }
 
-  /// What follows the mention of something that is not simulated.
-  private static let doubt: String = "\(RefusedCalls.doubt), and \(realTime)"
+  /// The advice for a node that needs something which is not simulated.
   static let realTime: String = "--real-time runs the nodes without the supervisor"
 }

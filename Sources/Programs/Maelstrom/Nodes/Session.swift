@@ -90,10 +90,13 @@ final class Session: @unchecked Sendable {
   func violation(_ misbehaviour: Misbehaviour, by node: NodeID) -> InvariantViolation {
     let log = logs[node] ?? StandardErrorLog()
     let isBeyond: Bool = misbehaviour.isBeyondSimulation
-    let remedy: String = isBeyond && options.realTimeReason == nil ? "; \(Remarks.realTime)" : ""
-    var violation: InvariantViolation = misbehaviour.rule.broken(
-      "a node \(misbehaviour.kind)",
-      detail: "\(node) \(misbehaviour.detail)\(remedy); \(log.words)")
+    let remedy: [String] = isBeyond && options.realTimeReason == nil ? [Remarks.realTime] : []
+    var subject: FindingSubject = FindingSubject(
+      node: node, clauses: ["\(node) \(misbehaviour.detail)"] + remedy)
+    subject.symptom = misbehaviour.kind
+    subject.log = log.quote(calling: "stderr")
+    var violation: InvariantViolation = InvariantViolation(
+      of: misbehaviour.rule.rule, kind: "a node \(misbehaviour.kind)", subject: subject)
     violation.isBeyondSimulation = isBeyond
     return violation
   }

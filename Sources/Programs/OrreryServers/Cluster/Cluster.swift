@@ -165,8 +165,10 @@ final class Cluster {
     guard let late = lateServer else { return }
     let detail: String = "\(late.lack) until \(limit)"
     guard let damage = late.damage else {
+      var symptom: Symptom = Symptom(kind: "was not ready again", detail: detail)
+      symptom.facts.isSilence = true
       return verdicts.fail(
-        .recovers, "was not ready again", at: late, detail: detail,
+        .recovers, with: symptom, at: late,
         hints: StartDiagnosis(node: late, cluster: self).obstacles(at: latest))
     }
     verdicts.waiveRecovery(by: "after \(damage), \(late.id) \(detail)")

@@ -1,4 +1,5 @@
 import OrreryDrivers
+import ProtocolKit
 import Text
 
 /// The log of a node's program, as far as a finding may quote it: its beginning and its end.
@@ -30,27 +31,26 @@ struct ServerLog {
       .filter { !$0.trimmed.isEmpty }
   }
 
-  /// The end of the log, as a clause; if that is a stack trace, with the error that it belongs to.
-  var ending: String {
+  /// The end of the log; if that is a stack trace, the quote has the error that it belongs to instead.
+  var ending: LogQuote {
     let lines: [String] = lines(ofStart: false)
     var tail: StandardErrorLog = StandardErrorLog()
     for line in lines { tail.add(line) }
-    let (words, all): (String, [Severity]) = (
-      tail.words(calling: "log"), LogReader.severities(of: lines)
-    )
+    let quote: LogQuote = tail.quote(calling: "log")
+    let all: [Severity] = LogReader.severities(of: lines)
     let others: [Int] = all.indices.filter { all[$0] != .frame }.suffix(Self.short)
     guard all.suffix(Self.short).contains(.frame),
       let error = others.last(where: { all[$0] >= .error }),
-      !words.has(String(lines[error].trimmed.prefix(100)))
-    else { return words }
+      !quote.lines.contains(where: { $0.has(String(lines[error].trimmed.prefix(100))) })
+    else { return quote }
     let told: [String] = others.drop { $0 < error }.map { lines[$0].trimmed.clipped(to: 300) }
-    return "its log ends with [\(told.joined(separator: " | "))] and a stack trace"
+    return LogQuote(of: "log", lines: told, omitsStackTrace: true)
   }
 
-  /// Its errors, or else its end, as a clause.
-  func reason(ofStart isOfStart: Bool) -> String {
+  /// The errors in the log, or its end if it is short or has none.
+  func reason(ofStart isOfStart: Bool) -> LogQuote {
     let lines: [String] = lines(ofStart: isOfStart)
     guard lines.count > Self.short, let excerpt = ErrorExcerpt(of: lines) else { return ending }
-    return "its log has [\(excerpt.quoted.joined(separator: " | "))]"
+    return LogQuote(of: "log", lines: excerpt.quoted, isEnd: false)
   }
 }

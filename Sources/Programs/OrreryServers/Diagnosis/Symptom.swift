@@ -1,14 +1,32 @@
 import Determinism
+import ProtocolKit
 import Supervisor
 
-/// What is wrong with a program, as the rest of two sentences about it.
+/// What is wrong with a program, as two predicates that complete a sentence about its node.
 struct Symptom {
-  /// The same for every seed.
+  /// The predicate that is the same for every seed, from which the signature is computed.
   let kind: String
+  /// The predicate for this run, with its values.
   let detail: String
+  /// The other facts that are known, such as the failed test or that the program hangs.
+  var facts: FindingSubject = FindingSubject()
 }
 
 extension Symptom {
+  /// Creates the symptom of a failed test.
+  init(_ test: FailedTest) {
+    self.init(kind: test.symptom, detail: test.detail)
+    facts.test = test
+  }
+
+  /// Creates the symptom of a program that has stopped making progress.
+  init(hang kind: String, detail: String) {
+    self.init(kind: kind, detail: detail)
+    facts.isHang = true
+    facts.isSilence = true
+  }
+
+  /// Creates the symptom of threads that wait for each other's locks.
   init(deadlockOf places: [ThreadPlace]) {
     self.init(
       kind: "deadlocked" + places.functions.asPlaces, detail: "is in a deadlock: \(places.words)")

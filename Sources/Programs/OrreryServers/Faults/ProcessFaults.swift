@@ -252,7 +252,9 @@ extension ProcessFaults.Shutdown {
     let delay: String = ProcessFaults.words(for: now - (span?.start ?? now))
     let rest: String = hasSurvivors ? ", and its other processes are killed" : ""
     guard case .killed(let signal) = end else {
-      return "\(end.description.replacing("exited", with: "exits")) after \(delay)\(rest)"
+      let ending: String =
+        if case .exited(let code) = end { "exits with code \(code)" } else { end.description }
+      return "\(ending) after \(delay)\(rest)"
     }
     let name: String =
       StopSignal.allCases.first { $0.number == signal }?.rawValue ?? "signal \(signal)"

@@ -72,7 +72,7 @@ struct Refusals {
   /// One sentence about those that could matter, given when the cluster was up and whether it has served.
   ///
   /// `hasServed` is nil for test programs, of which only the time is known that they have run.
-  func remarks(started: Int64?, hasServed: Bool?) -> [String] {
+  func remarks(started: Int64?, hasServed: Bool?) -> [Remark] {
     let hasWorked: Bool = hasServed ?? started.map { latest - $0 >= Self.shortly } ?? false
     var named: RefusedCalls = RefusedCalls()
     for (name, all) in meetings where !name.matches(accepted) && name != ProgramStep.leakCheck {
@@ -84,8 +84,7 @@ struct Refusals {
         if !isExcusable || !hasGotOn { named.add(name, to: meeting.node) }
       }
     }
-    return named.remarks(
-      ending: "\(RefusedCalls.doubt) (accept_refusals takes a name off this list)")
+    return named.remarks(advising: " (accept_refusals takes a name off this list)")
   }
 }
 

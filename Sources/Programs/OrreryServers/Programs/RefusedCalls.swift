@@ -3,10 +3,6 @@ package import ProtocolKit
 
 /// The system calls that the supervisor has refused in a run; they may explain a finding.
 package struct RefusedCalls: Sendable {
-  package static let opening: String = "The supervisor refused "
-  /// What follows the mention of something that is not simulated.
-  package static let doubt: String = "this verdict may be Orrery's fault"
-
   /// The nodes that made each call.
   private var callers: SortedMap<String, [NodeID]> = SortedMap()
 
@@ -16,12 +12,15 @@ package struct RefusedCalls: Sendable {
     if callers[call]?.contains(node) != true { callers[call, default: []].append(node) }
   }
 
-  /// One sentence about them; none if nothing was refused.
-  package func remarks(ending doubt: String) -> [String] {
+  /// One remark that names the refused calls and ends with `advice`; none if nothing was refused.
+  package func remarks(advising advice: String) -> [Remark] {
     guard !callers.isEmpty else { return [] }
     let calls: [String] = callers.map { call, nodes in
       "\(call) (\(nodes.count == 1 ? "\(nodes[0])" : "\(nodes.count) nodes"))"
     }
-    return ["\(Self.opening)\(Sentence.list(calls)), which it does not simulate; \(doubt)"]
+    let doubt: String =
+      "The supervisor refused \(Sentence.list(calls)), which it does not simulate; "
+      + "this verdict may be Orrery's fault"
+    return [Remark(doubt: doubt, advice: advice)]
   }
 }

@@ -1,4 +1,4 @@
-import OrreryDrivers
+package import ProtocolKit
 import Text
 
 /// The last lines of a node's stderr, for findings.
@@ -34,19 +34,15 @@ package struct StandardErrorLog: Sendable {
     } ?? []
   }
 
-  /// The end of a finding's detail.
-  package var words: String { words(calling: "stderr") }
-
-  func words(calling name: String) -> String {
+  /// The last lines, after the error that a long stack trace belongs to; `name` is what the finding calls the stream.
+  package func quote(calling name: String) -> LogQuote {
     let lines = lines.map { String($0.drop(while: \.isWhitespace)) }.filter { !$0.isEmpty }
-    guard !lines.isEmpty else { return "its \(name) is empty" }
     let early: ArraySlice<String> = lines.dropLast(Self.mostTold)
     let headline: Int? = early.lastIndex { line in
       Self.headlines.contains(where: line.hasPrefix) && !line.hasPrefix("panic(")
     }
     let head: [String] =
       headline.map { [early[$0]] + Self.ownFrame(in: early[$0...]) + ["..."] } ?? []
-    let told: [String] = head + lines.suffix(Self.mostTold)
-    return "its \(name) ends with [\(told.joined(separator: " | "))]"
+    return LogQuote(of: name, lines: head + lines.suffix(Self.mostTold))
   }
 }

@@ -142,6 +142,7 @@ extension AssertionLine.Entry {
     return InvariantViolation(
       property: name,
       kind: type == "always" ? "an assertion is false" : "unreachable code is reached",
-      detail: "at \(node)\(place)\(details.map { ", with \($0.clipped(to: 500))" } ?? "")")
+      detail: "at \(node)\(place)\(details.map { ", with \($0.clipped(to: 500))" } ?? "")"
+    ).observed(at: node)
   }
 }

@@ -35,8 +35,12 @@ extension Cluster {
     {
       known.append(warning.kind)
       if options.severity.fails(warning.name) ?? isStrong {
-        let violation: Caveats.Claim.Kind = .violated(kind: warning.kind, detail: warning.detail)
-        caveats.claims.append(Caveats.Claim("no-\(warning.name.rawValue)", kind: violation))
+        var claim: Caveats.Claim = Caveats.Claim(
+          "no-\(warning.name.rawValue)", kind: .violated(kind: warning.kind, detail: warning.detail)
+        )
+        claim.subject = FindingSubject(
+          node: nodes.first { "\($0.id)" == warning.node }?.id, clauses: [warning.detail])
+        caveats.claims.append(claim)
       } else {
         caveats.warnings.append(warning)
       }

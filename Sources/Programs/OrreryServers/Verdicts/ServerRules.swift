@@ -78,10 +78,12 @@ struct ServerRules: Invariants {
     for case (let rule, let reason?) in doubts {
       caveats.claims.append(Caveats.Claim(rule.rule.slug, kind: .undecided(reason)))
     }
+    let mistakes: [String] =
+      session.verdicts.hasNamedAddresses ? [] : session.verdicts.connectionMistakes
     caveats.remarks =
-      (session.verdicts.hasNamedAddresses ? [] : session.verdicts.connectionMistakes)
+      mistakes.map(Remark.init)
       + session.verdicts.refusals.remarks(started: cluster.started, hasServed: clients.hasSucceeded)
-      + remarksOnImport
+      + remarksOnImport.map(Remark.init)
     cluster.addWarnings(to: &caveats)
     caveats.nodeDigests = cluster.log.nodeDigests
     caveats.reach = cluster.reach.all

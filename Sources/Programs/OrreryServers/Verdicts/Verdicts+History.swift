@@ -1,5 +1,6 @@
 import Checking
 import Determinism
+import Exploration
 import Histories
 import OrreryCapture
 import ProtocolKit
@@ -7,7 +8,10 @@ import Supervisor
 
 extension Verdicts {
   /// Lets `clients.checker` judge a history that test programs have written or recorded.
-  func judge(history bytes: [UInt8], named name: String, under options: ServerOptions) {
+  func judge(
+    history bytes: [UInt8], named name: String, writtenBy node: NodeID? = nil,
+    under options: ServerOptions
+  ) {
     guard let checker = options.checker else { return }
     let assessment: Assessment
     do {
@@ -22,14 +26,25 @@ extension Verdicts {
     let anomaly: Anomaly? = assessment.harmfulAnomalies.first
     let text: String =
       anomaly.map { options.plan.secrets.masking($0.text) } ?? "no order of its operations is valid"
-    record(
-      ServerRule.history.broken(
-        anomaly?.name ?? "the history is invalid", detail: "in \(name), \(text)"))
+    record(anomaly, statement: "in \(name), \(text)", writtenBy: node)
     var known: [String?] = [anomaly?.name]
     for other in assessment.harmfulAnomalies where !known.contains(other.name) {
       known.append(other.name)
       let detail: String = options.plan.secrets.masking(other.text)
-      record(ServerRule.history.broken(other.name, detail: "in \(name), \(detail)"))
+      record(other, statement: "in \(name), \(detail)", writtenBy: node)
     }
+  }
+
+  /// Records an invalid history; `anomaly` is nil if the checker has only found that no order is valid.
+  private func record(_ anomaly: Anomaly?, statement: String, writtenBy node: NodeID?) {
+    let rule: Rule = ServerRule.history.rule
+    var subject: FindingSubject = FindingSubject(
+      anomaly, violating: rule.slug, statement: statement)
+    subject.datum = subject.datum.map { secrets.masking($0) }
+    var violation: InvariantViolation = rule.broken(
+      anomaly?.name ?? "the history is invalid", detail: Sentence(statement))
+    subject.node = node
+    violation.subject = subject
+    record(violation)
   }
 }

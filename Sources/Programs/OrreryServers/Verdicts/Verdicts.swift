@@ -38,6 +38,9 @@ final class Verdicts {
     refusals = Refusals(accepting: options.acceptedRefusals)
   }
 
+  /// The values that no finding may show.
+  var secrets: Secrets { options.plan.secrets }
+
   /// Records a violation that ends the run; a later one in the same event is a further finding.
   func record(_ violation: InvariantViolation) {
     guard let failure else { return self.failure = violation }
@@ -45,31 +48,52 @@ final class Verdicts {
     claims.append(Caveats.Claim(violation))
   }
 
-  /// Records a violation by a node, with clauses about its cause, and with what its log says.
+  /// Records a violation by a node of which only the two predicates of a `Symptom` are known.
   func fail(
     _ rule: ServerRule, _ kind: String, at node: HostedNode, detail: String,
-    hints: [String] = [], cause: ProgramFailure? = nil, quotesLog: Bool = true
+    hints: [String] = [], cause: ProgramFailure? = nil
+  ) {
+    fail(rule, with: Symptom(kind: kind, detail: detail), at: node, hints: hints, cause: cause)
+  }
+
+  /// Records a violation by a node, with hints about its cause and a quote of its log, unless one has ended the run.
+  func fail(
+    _ rule: ServerRule, with symptom: Symptom, at node: HostedNode, hints: [String] = [],
+    cause: ProgramFailure? = nil, quotesLog: Bool = true
   ) {
     guard failure == nil else { return }
     let isAboutEnd: Bool = [.starts, .keepsRunning, .recovers].contains(rule)
-    let log: String =
+    let log: LogQuote =
       isAboutEnd
       ? node.log.reason(ofStart: node.state != .ready || rule == .starts) : node.log.ending
     let error: String? = node.isClient && rule != .withinLimits ? nodes.errorOfServer : nil
     let race: String? = rule == .starts ? node.earlyStart : nil
     let others: [String] = connectionMistakes + [race, error].compactMap(\.self)
-    let clauses: String = ([detail] + hints + others + (quotesLog ? [log] : [])).joined(
-      separator: "; ")
-    failure = rule.broken("\(role(of: node)) \(kind)", detail: "\(node.id) \(masking(clauses))")
+    failure = violation(
+      of: rule, with: symptom, at: node, hints: hints + others, log: quotesLog ? log : nil)
     hasNamedAddresses = true
     failure?.isBeyondSimulation = cause?.isBeyondSimulation == true
   }
 
-  /// A symptom needs no hints and no quote of the log.
+  /// Records a violation whose symptom explains itself, and so needs no hints and no quote of the log.
   func record(_ symptom: Symptom, of node: HostedNode, under rule: ServerRule) {
-    record(
-      rule.broken(
-        "\(role(of: node)) \(symptom.kind)", detail: "\(node.id) \(masking(symptom.detail))"))
+    record(violation(of: rule, with: symptom, at: node))
+  }
+
+  /// Collects the facts of a violation by a node, and renders its sentences from them.
+  private func violation(
+    of rule: ServerRule, with symptom: Symptom, at node: HostedNode, hints: [String] = [],
+    log: LogQuote? = nil
+  ) -> InvariantViolation {
+    var subject: FindingSubject = symptom.facts
+    subject.node = node.id
+    subject.role = role(of: node)
+    subject.symptom = symptom.kind
+    subject.isSilence = subject.isSilence || rule == .servesAgain
+    subject.clauses = ["\(node.id) \(masking(symptom.detail))"] + hints.map(masking)
+    subject.log = log
+    subject.log?.lines = log?.lines.map(masking) ?? []
+    return InvariantViolation(of: rule.rule, kind: subject.kind(of: symptom.kind), subject: subject)
   }
 
   func judgeSanitizers(of node: HostedNode, under rule: ServerRule) {
@@ -94,13 +118,13 @@ final class Verdicts {
   }
 
   /// Records a violation that comes second to the thrown one, and to what the history shows.
-  func alsoFail(_ rule: ServerRule, _ kind: String, at node: HostedNode, detail: String) {
-    let violation: Caveats.Claim.Kind = .violated(
-      kind: "\(role(of: node)) \(kind)", detail: "\(node.id) \(detail)")
-    claims.append(Caveats.Claim(rule.rule.slug, kind: violation))
+  func alsoFail(
+    _ rule: ServerRule, with symptom: Symptom, at node: HostedNode, quoting log: LogQuote? = nil
+  ) {
+    claims.append(Caveats.Claim(violation(of: rule, with: symptom, at: node, log: log)))
   }
 
-  /// A hint may quote a command, in which variables have been replaced.
+  /// Hides secrets in a clause; a hint may quote a command in which variables have been replaced.
   private func masking(_ text: String) -> String { options.plan.secrets.withoutWords.masking(text) }
 
   private func role(of node: HostedNode) -> String {
@@ -166,10 +190,11 @@ final class Verdicts {
 }
 
 extension Caveats.Claim {
-  /// A violation that is not thrown.
+  /// Creates the claim of a violation that does not end the run.
   init(_ violation: InvariantViolation, at instant: Instant? = nil) {
     self.init(
       violation.property, kind: .violated(kind: violation.kind, detail: violation.detail.text))
     self.instant = instant
+    subject = violation.subject
   }
 }

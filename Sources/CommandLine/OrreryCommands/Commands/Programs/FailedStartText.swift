@@ -1,36 +1,36 @@
 import Exploration
+import ProtocolKit
 import Terminal
 
 /// The finding of a cluster that did not start, as people read it: a clause on each line, and then the log.
 struct FailedStartText {
-  private static let logMark: String = "; its log "
-
   let finding: Finding
   let width: Int
 
+  /// The lines leave out the event and the time, since nothing has happened that would be worth naming.
   var lines: [String] {
-    // No event has happened that would be worth naming.
-    let detail: String = finding.detail.replacing(/,? at event \d+, [\d.]+ ms/, with: "")
-    guard let mark = detail.firstRange(of: Self.logMark) else { return wrapped(detail) }
-    let clauses: [String] = detail[..<mark.lowerBound].split(separator: "; ").map(String.init)
+    guard let subject = finding.subject else { return wrapped(finding.detail) }
+    let remarks: [String] = subject.remarks.map(\.text)
+    guard let log = subject.log else {
+      return wrapped(([subject.statement] + remarks).joined(separator: ". "))
+    }
+    // A line also ends at a semicolon within a clause, as it may at a space.
+    let items: [String] = subject.clauses.flatMap { $0.split(separator: "; ") }.map(String.init)
     let head: [String] =
-      clauses.prefix(1).flatMap { wrapped($0) }
-      + clauses.dropFirst().flatMap { wrapped($0, after: "- ") }
-    let rest: Substring = detail[mark.upperBound...]
-    // Sentences about the whole run may follow the quote.
-    guard !rest.hasPrefix("is empty"), let open = rest.firstIndex(of: "["),
-      let close = rest.ranges(of: "]. ").last?.lowerBound ?? rest.lastIndex(of: "]")
-    else { return head + wrapped("its log \(rest)", after: "- ") }
-    let end: String.Index = rest.last == "]" ? rest.index(before: rest.endIndex) : close
-    let quoted: [Substring] = rest[rest.index(after: open)..<end].split(separator: " | ")
-    return head + ["- its log \(rest[..<open].dropLast()):"]
-      + quoted.flatMap { wrapped(String($0), after: "  | ") }
-      + wrapped(String(rest[end...].dropFirst(3)), after: "- ")
+      items.prefix(1).flatMap { wrapped($0) }
+      + items.dropFirst().flatMap { wrapped($0, after: "- ") }
+    guard !log.lines.isEmpty else {
+      return head + wrapped(([log.text] + remarks).joined(separator: ". "), after: "- ")
+    }
+    let rest: [String] = [log.conclusion].compactMap(\.self) + remarks
+    return head + ["- \(log.introduction):"] + log.lines.flatMap { wrapped($0, after: "  | ") }
+      + wrapped(rest.joined(separator: ". "), after: "- ")
   }
 
+  /// Wraps a text to the width, with a mark before its first line and the others indented to match.
   private func wrapped(_ text: String, after mark: String = "") -> [String] {
-    TextLayout.wrap(text, width: width - mark.count).enumerated().map { place, line in
-      (place == 0 ? mark : TextLayout.padded("", to: mark.count)) + line
+    TextLayout.wrap(text, width: width - mark.count).enumerated().map { index, line in
+      (index == 0 ? mark : TextLayout.padded("", to: mark.count)) + line
     }
   }
 }

@@ -27,7 +27,7 @@ extension Verdicts {
     let text: String = (reply["text"]?.string ?? reply.line).clipped(to: 200)
     record(
       rule.broken(
-        "a read returned damaged data", detail: "\(client.id), asking \(server.id), found: \(text)")
-    )
+        "a read returned damaged data", detail: "\(client.id), asking \(server.id), found: \(text)"
+      ).observed(at: client.id))
   }
 }

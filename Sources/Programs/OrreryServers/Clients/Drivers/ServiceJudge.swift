@@ -15,6 +15,12 @@ struct ServiceJudge {
     let detail: String
     /// Why it need be nobody's fault.
     var excuse: String?
+    /// Whether a driver has stopped answering, and not only had its operations fail.
+    var isHang: Bool = false
+
+    var symptom: Symptom {
+      isHang ? Symptom(hang: kind, detail: detail) : Symptom(kind: kind, detail: detail)
+    }
   }
 
   /// Fewer errors of one kind of operation may be chance.
@@ -42,10 +48,10 @@ struct ServiceJudge {
     let lacksReads: Bool =
       pool.workload.workload.hasFinalPhase && !clients.contains(where: \.isDone)
     guard progress.hasServed, !lacksReads else {
-      return verdicts.fail(.servesAgain, lapse.kind, at: lapse.client.node, detail: lapse.detail)
+      return verdicts.fail(.servesAgain, with: lapse.symptom, at: lapse.client.node)
     }
-    let detail: String = "\(lapse.detail); \(lapse.client.node.log.ending)"
-    verdicts.alsoFail(.servesAgain, lapse.kind, at: lapse.client.node, detail: detail)
+    let node: HostedNode = lapse.client.node
+    verdicts.alsoFail(.servesAgain, with: lapse.symptom, at: node, quoting: node.log.ending)
   }
 
   private func excuse(ofServerOf client: Worker) -> String? {
@@ -76,8 +82,8 @@ struct ServiceJudge {
     }
     capture(hangOf: process, on: caller.node)
     verdicts.alsoFail(
-      .servesAgain, "hung during the faults", at: caller.node,
-      detail: "\(detail); \(caller.node.log.ending)")
+      .servesAgain, with: Symptom(hang: "hung during the faults", detail: detail), at: caller.node,
+      quoting: caller.node.log.ending)
   }
 
   private func hang() -> Lapse? {
@@ -93,7 +99,8 @@ struct ServiceJudge {
     let detail: String = words(
       forHangOf: process, waitingAs: survey, until: options.deadlineWords)
     return Lapse(
-      client: client, kind: "hung after the heal", detail: detail + serverWords(for: client))
+      client: client, kind: "hung after the heal", detail: detail + serverWords(for: client),
+      isHang: true)
   }
 
   private func capture(hangOf process: DriverProcess, on node: HostedNode) {
@@ -170,7 +177,7 @@ struct ServiceJudge {
     let own: [Worker] = clients.filter { $0.server === server }
     guard server.state == .ready, !own.contains(where: \.hasRecovered) else { return "" }
     let restart: String = server.lives > 1 ? " after a restart" : ""
-    let log: String = server.log.isEmpty ? "" : " (\(server.log.reason(ofStart: false)))"
+    let log: String = server.log.isEmpty ? "" : " (\(server.log.reason(ofStart: false).text))"
     return "; no client of \(server.id) was served, although that is ready\(restart)\(log)"
   }
 

@@ -167,7 +167,7 @@ final class Worker {
       }
       cluster.verdicts.overrule(
         with: Rule("log", why, because: why).broken(anomaly, detail: "\(node.id) \(detail): \(why)")
-      )
+          .observed(at: node.id))
     }
   }
 

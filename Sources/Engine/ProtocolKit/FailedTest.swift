@@ -1,0 +1,62 @@
+/// A test of an external test program that has failed, with what its runner said about the failure.
+package struct FailedTest: Codable, Hashable, Sendable {
+  /// The `classname` and `name` of a test case in a JUnit report.
+  package struct ReportName: Codable, Hashable, Sendable {
+    package let group: String
+    package let name: String
+
+    package init(of result: TestResult) {
+      group = result.group
+      name = result.name
+    }
+  }
+
+  /// The words that precede the test's name in a finding.
+  package static let namePrefix: String = "failed the test "
+  /// The words that separate the test's name from its error in the `kind` of a finding.
+  package static let errorPrefix: String = " with the error "
+
+  /// The test's name as its runner prints it.
+  package let name: String
+  /// The package, file or enclosing group of the test, if the runner prints one apart from the name.
+  package var suite: String?
+  /// The test's number among the tests with the same name and suite, counted from 1.
+  package var occurrence: Int = 1
+  /// The suite or number that tells this test from others with its name; nil if the run has no others.
+  package var qualifier: String?
+  /// The type and first words of the error, without the values and line numbers that differ between seeds.
+  package var error: String?
+  /// The whole message of the failed assertion, with its file and line.
+  package var message: String?
+  /// `setup` or `teardown`, if a fixture failed and not the test itself.
+  package var fixturePhase: String?
+  /// Whether one of its subtests failed, which in Go fails this test too.
+  package var hasFailedSubtest: Bool = false
+  /// The test's case in the JUnit report of the same run; nil without such a case.
+  package var reportName: ReportName?
+  /// The symptoms that releases up to 0.5.0 gave this failure, where they differ from today's.
+  ///
+  /// Those releases did not tell tests of one name apart, and could take the error of a test with a similar name.
+  package var releasedSymptoms: [String] = []
+
+  package init(_ name: String) { self.name = name }
+
+  /// The name with its qualifier, which no other test of the run has.
+  package var fullName: String { qualifier.map { "\(name) (\($0))" } ?? name }
+
+  /// The failure as a predicate that is the same for every seed; signatures are computed from it.
+  package var symptom: String {
+    symptomWithoutError + (error.map { Self.errorPrefix + $0 + fixtureWords } ?? "")
+  }
+
+  /// The symptom of any failure of this test, which is all that releases up to 0.4.0 stored.
+  package var symptomWithoutError: String { Self.namePrefix + fullName }
+
+  /// The failure in this run as a predicate, with the assertion's values.
+  package var detail: String { symptomWithoutError + circumstances }
+
+  /// The part of `detail` after the name: the fixture that failed, and the message.
+  package var circumstances: String { fixtureWords + (message.map { ": \($0)" } ?? "") }
+
+  private var fixtureWords: String { fixturePhase.map { " in a fixture's \($0)" } ?? "" }
+}

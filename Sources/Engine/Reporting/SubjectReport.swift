@@ -1,0 +1,36 @@
+import Determinism
+import Exploration
+import ProtocolKit
+
+/// The facts of a finding about external programs, as JSON shows them; scripts rely on these names.
+///
+/// A field that does not apply to the finding is absent.
+struct SubjectReport: Encodable, Hashable, Sendable {
+  let node: String?
+  let role: String?
+  let test: String?
+  let suite: String?
+  let error: String?
+  let anomaly: String?
+  let datum: String?
+  let hang: Bool
+  let doubt: String?
+  let event: UInt64?
+  let time_ns: Int64?
+
+  /// Describes the subject of a finding; nil if it has none, as for a built-in system.
+  init?(of finding: Finding) {
+    guard let subject = finding.subject else { return nil }
+    node = subject.node?.description
+    role = subject.role
+    test = subject.test?.name
+    suite = subject.test?.suite
+    error = subject.error
+    anomaly = subject.anomaly
+    datum = subject.datum
+    hang = subject.isHang
+    doubt = subject.doubt
+    event = subject.event
+    time_ns = subject.instant.map { ($0 - .start).count }
+  }
+}
