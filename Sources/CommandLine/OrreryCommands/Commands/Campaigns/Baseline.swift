@@ -8,21 +8,34 @@ import Terminal
 /// What an earlier campaign found, to tell what is new.
 struct Baseline {
   private let path: String
-  let signatures: [String]
+  /// The known findings in the order of the file; `subject` is nil if no record of the finding has one.
+  private var known: [(signature: String, subject: Record.Subject?)] = []
   /// The revisions of the simulated kernel under which its external programs ran.
   private var revisions: [Int] = []
 
   /// A line of a results file, as far as it matters here.
   private struct Record: Decodable {
+    struct Subject: Decodable {
+      let test: String?
+      let suite: String?
+    }
+
     let kind: String
     let signature: String?
+    let subject: Subject?
+  }
+
+  /// The known findings in the form that `Finding.isAmong` takes.
+  var signatures: [String] { known.flatMap(Self.entries) }
+
+  private static func entries(signature: String, subject: Record.Subject?) -> [String] {
+    Finding.entries(forKnown: signature, test: subject?.test, suite: subject?.suite)
   }
 
   /// Reads the file that the command line names; nil if it names none.
   init?(_ context: CommandContext) throws(CommandFailure) {
     guard let path = context.arguments[.baseline] else { return nil }
     self.path = path
-    var signatures: [String] = []
     for (number, line) in try ResultsFile.lines(at: path).enumerated() {
       guard let record = StableJSON.read(line, as: Record.self) else {
         throw CommandFailure(
@@ -35,11 +48,13 @@ struct Baseline {
           ?? (header.allow == nil ? [] : [KernelRevision.first])
       }
       // A file may hold several campaigns, and one that was gone on with finds some things again.
-      if let signature = record.signature, !signatures.contains(signature) {
-        signatures.append(signature)
+      guard let signature = record.signature else { continue }
+      if let index = known.firstIndex(where: { $0.signature == signature }) {
+        known[index].subject = known[index].subject ?? record.subject
+      } else {
+        known.append((signature, record.subject))
       }
     }
-    self.signatures = signatures
   }
 
   /// Whether the earlier campaign knew nothing like this.
@@ -74,11 +89,13 @@ struct Baseline {
 
   /// Says which findings are new, which are still there and which were not seen again.
   func show(_ result: CampaignResult, in context: CommandContext) {
-    let found: [String?] =
-      result.groups.map(\.example.signature) + result.groups.map(\.example.formerSignature)
+    let unseen: [String] = known.filter { signature, subject in
+      let entries: [String] = Self.entries(signature: signature, subject: subject)
+      return !result.groups.contains { $0.example.isAmong(entries) }
+    }.map(\.signature)
     let states =
       result.groups.map { ($0.example.signature, isNew($0) ? "new" : "ongoing") }
-      + signatures.filter { !found.contains($0) }.map { ($0, "not-seen") }
+      + unseen.map { ($0, "not-seen") }
     for (signature, state) in states {
       if context.options.wantsJSON {
         context.print(StableJSON.line(BaselineRecord(signature: signature, state: state)))
