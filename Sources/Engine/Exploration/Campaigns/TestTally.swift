@@ -22,11 +22,18 @@ package struct TestTally: Codable, Hashable, Sendable {
     failure = failed > 0 ? Failure(message: result.message, seed: seed, ordinal: ordinal) : nil
   }
 
-  /// Whether a finding is a failure of it; a JUnit report has only the last part of the name that a log has.
+  /// Whether a finding is a failure of this test.
   package func isSubject(of finding: Finding) -> Bool {
-    let words: String = "\(finding.kind.split(separator: Finding.testError).first ?? "") "
-    return words.contains("failed the test ")
-      && [" ", ".", "::"].contains { words.contains("\($0)\(name) ") }
+    guard let test = finding.subject?.test else { return false }
+    if let reported = test.reportName { return (reported.group, reported.name) == (group, name) }
+    guard let innermostGroup = group.split(separator: ".").last else {
+      return test.fullName == name
+    }
+    // The tally comes from a JUnit report and the finding's run has left none, or is from an earlier release.
+    // A log then has the report's name for the test alone, or together with its file or class.
+    let parts: [Substring] = test.name.split { " .:/()".contains($0) }
+    let hasName: Bool = [" ", ".", "::"].contains { " \(test.name) ".contains("\($0)\(name) ") }
+    return test.fullName == name || hasName && parts.contains(innermostGroup)
   }
 
   /// One tally for each test, in the order of their names.

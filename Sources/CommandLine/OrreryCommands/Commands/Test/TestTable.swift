@@ -1,5 +1,5 @@
 import Exploration
-import OrreryServers
+import ProtocolKit
 import Terminal
 
 /// What a campaign says of each test of a suite: which always pass, which always fail, and which are flaky.
@@ -44,7 +44,7 @@ struct TestTable {
   init(_ result: CampaignResult) {
     runs = result.runs - result.unknown.count
     let findings: [Finding] = result.groups.map(\.example)
-    doubt = findings.lazy.compactMap(\.doubt).first
+    doubt = findings.lazy.compactMap(\.subject?.doubt).first
     let all: [TestTally] = result.judged.flatMap { $0.tally?.tests ?? [] }
     let named: [TestTally] = all.filter { !$0.name.isEmpty }
     let unnamed: Int = all.first { $0.name.isEmpty }?.passed ?? 0
@@ -52,8 +52,10 @@ struct TestTable {
     passing = named.filter { $0.failed == 0 && $0.passed > 0 }.map(\.fullName)
     // Without a name for each pass, a test has passed in every run that does not name it.
     let namesPasses: Bool = unnamed == 0 && named.contains { $0.passed > 0 }
-    for test in failing where !failing.contains(where: test.failsOnlyWith) {
-      let own: [Example] = findings.filter(test.isSubject).map { $0.example($0.reasonOfTest) }
+    for test in failing {
+      let shown: [Finding] = findings.filter(test.isSubject)
+      guard !test.failsOnlyWithSubtest(among: failing, shownBy: shown) else { continue }
+      let own: [Example] = shown.map { $0.example($0.reasonOfTest) }
       let reported: [Example] =
         test.failure.map { [Example(text: $0.message, seed: $0.seed)] } ?? []
       let count: Int = namesPasses ? test.passed + test.failed : runs
@@ -69,7 +71,7 @@ struct TestTable {
     for group in result.groups where !failing.contains(where: { $0.isSubject(of: group.example) }) {
       rows.append(
         Row(
-          name: group.example.subject, failures: group.count, runs: max(runs, group.count),
+          name: group.example.rowName, failures: group.count, runs: max(runs, group.count),
           examples: [group.example.example(group.example.plainDetail)]))
     }
   }
@@ -92,9 +94,21 @@ struct TestTable {
 extension TestTally {
   fileprivate var fullName: String { group.isEmpty ? name : "\(group).\(name)" }
 
-  /// A test of Go fails with each of its subtests.
-  fileprivate func failsOnlyWith(_ other: TestTally) -> Bool {
-    other.failed == failed && other.name.hasPrefix(name + "/")
+  /// Whether this is a test of Go that has failed only because one subtest did, whose row says more.
+  fileprivate func failsOnlyWithSubtest(among failing: [TestTally], shownBy findings: [Finding])
+    -> Bool
+  {
+    guard let test = findings.first?.subject?.test else {
+      // Only a JUnit report names the test, and it does not say which runner wrote it.
+      return failing.contains { $0.failed == failed && $0.isSubtest(ofGoTest: name, in: group) }
+    }
+    return test.hasFailedSubtest
+      && failing.contains { $0.failed == failed && $0.isSubtest(ofGoTest: test.name, in: group) }
+  }
+
+  private func isSubtest(ofGoTest parent: String, in group: String) -> Bool {
+    self.group == group && name.hasPrefix(parent + "/")
+      && ["Test", "Fuzz", "Benchmark"].contains(where: parent.hasPrefix)
   }
 }
 
@@ -103,36 +117,30 @@ extension Finding {
     TestTable.Example(text: text, seed: seed, obstacle: replayObstacle)
   }
 
-  /// What has failed, if that is no test.
-  fileprivate var subject: String {
-    guard kind.hasPrefix("client ") else { return kind }
-    return kind.hasPrefix("client failed its test")
-      ? "the command" : "the command " + kind.trimmingPrefix("client ")
+  /// The name of the row for a finding that belongs to no test's row.
+  fileprivate var rowName: String {
+    guard let subject, subject.role == "client", let symptom = subject.symptom else { return kind }
+    let isPlainFailure: Bool = subject.test == nil && subject.programEnd != nil
+    return isPlainFailure ? "the command" : "the command \(symptom)"
   }
 
-  private var rangeOfDoubt: Range<String.Index>? {
-    guard let start = detail.firstRange(of: RefusedCalls.opening)?.lowerBound,
-      let end = detail[start...].firstRange(of: RefusedCalls.doubt)?.upperBound
-    else { return nil }
-    return start..<end
-  }
+  /// The detail without the time, and without the doubt, which the table shows once for all rows.
+  fileprivate var plainDetail: String { subject?.statementWithoutDoubt ?? detail }
 
-  fileprivate var doubt: String? { rangeOfDoubt.map { String(detail[$0]) } }
-
-  /// Without the time and the doubt.
-  fileprivate var plainDetail: String {
-    let own: Substring = rangeOfDoubt.map { detail[..<$0.lowerBound].dropLast(2) } ?? detail[...]
-    return String(own.replacing(/, at event \d+, [\d.]+ ms/, with: ""))
-  }
-
-  /// Also without the node, the test's name and the runner's exit code.
+  /// Why a test failed: the plain detail without the node, the test's name and the runner's exit code.
   fileprivate var reasonOfTest: String {
-    let detail: String = plainDetail
-    let head: Substring = kind.split(separator: Self.testError)[0].drop { $0 != " " }
-    let rest: Substring =
-      detail.firstRange(of: head).map { detail[$0.upperBound...] } ?? detail[...]
-    return String(
-      rest.replacing(/, and exited with code \d+/, with: "", maxReplacements: 1)
-        .drop(while: ":;. ".contains))
+    guard var subject, let test = subject.test else { return plainDetail }
+    let death: String? = subject.programEnd.flatMap {
+      $0.exitCode == nil ? ", and \($0.text)" : nil
+    }
+    subject.clauses = [test.circumstances + (death ?? "")] + subject.clauses.dropFirst()
+    return String(subject.statementWithoutDoubt.drop(while: ":;. ".contains))
+  }
+}
+
+extension FindingSubject {
+  /// The statement, and the remarks before the first one that casts doubt.
+  fileprivate var statementWithoutDoubt: String {
+    ([statement] + remarks.prefix { $0.doubt == nil }.map(\.text)).joined(separator: ". ")
   }
 }
