@@ -91,7 +91,7 @@ let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration:
 /// Large modules in which campaigns spend little time: they are optimised for size.
 let cold: Set<String> = [
   "OrreryServers", "OrreryImages", "OrreryCapture", "OrreryCommands", "Reporting", "CheckerAudit",
-  "OrreryDrivers", "Maelstrom", "Scenarios", "OrreryImport", "OrreryRunners",
+  "OrreryDrivers", "Maelstrom", "Scenarios", "OrreryImport", "OrreryRunners", "OrreryServerStories",
 ]
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 
@@ -235,7 +235,14 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     "Reporting",
     [
       "Terminal", "Traces", "Exploration", "Checking", "Histories", "Simulation", "ProtocolKit",
-      "Determinism", "OrreryPlatform", "OrreryExhaustion", "OrreryCapture",
+      "Determinism", "OrreryPlatform", "OrreryExhaustion",
+    ]
+  ),
+  (
+    "OrreryServerStories",
+    [
+      "Reporting", "Terminal", "OrreryCapture", "Exploration", "Checking", "Histories",
+      "Simulation", "ProtocolKit", "Determinism",
     ]
   ),
   (
@@ -253,7 +260,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
       "Exploration", "CheckerAudit", "PropertyCheckers", "Checking", "Histories", "Simulation",
       "ProtocolKit", "Determinism", "Maelstrom", "Supervisor", "OrreryPlatform", "OrreryExhaustion",
       "OrreryExamples", "OrreryCapture", "OrreryServers", "OrreryImages", "OrreryTCP",
-      "OrreryLinux", "OrreryRunners",
+      "OrreryLinux", "OrreryRunners", "OrreryServerStories",
     ]
   ),
   (
@@ -299,7 +306,7 @@ let forTests: Set<String> = ["OrreryReplay", "OrreryConcurrency", "OrreryTesting
 /// What has no public declaration, and comes with the modules that use it.
 let unlisted: Set<String> = [
   "OrreryCapture", "OrreryDrivers", "OrreryServers", "OrreryDisk", "OrreryImages", "OrreryTCP",
-  "OrreryLinux", "OrreryImport", "OrreryRunners",
+  "OrreryLinux", "OrreryImport", "OrreryRunners", "OrreryServerStories",
 ]
 
 /// Families of systems, each in a folder of its own below `Sources/Systems`, and the families whose
@@ -448,7 +455,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "ReportingTests",
     [
       "Reporting", "Terminal", "Exploration", "Simulation", "Checking", "Histories",
-      "ProtocolKit", "Determinism", "TestKit",
+      "ProtocolKit", "Determinism", "TestKit", "OrreryServerStories",
     ]
   ),
   (

@@ -1,3 +1,4 @@
+import OrreryServerStories
 import Determinism
 import Exploration
 import Reporting
@@ -44,9 +45,10 @@ struct PageExamples {
       let rerun: ServerRerun = try ServerRerun(
         of: run.seed, in: file, for: context, label: "for the page")
       guard rerun.record.outcome.finding?.signature == finding.signature else { return nil }
-      return Story(rerun.record, capture: rerun.capture).map {
+      return rerun.story(within: .none, in: file).map {
         CampaignPage.Example(
-          $0, of: rerun.record, capture: rerun.capture, signature: finding.signature, report: report
+          $0, of: rerun.record, downtimes: NodeDowntime.all(in: rerun.capture),
+          signature: finding.signature, report: report
         )
       }
     }

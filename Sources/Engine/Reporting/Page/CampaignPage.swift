@@ -1,6 +1,5 @@
 import Determinism
 public import Exploration
-package import OrreryCapture
 import Terminal
 
 /// What a campaign found as one page for a browser, with a command to copy for everything that was found.
@@ -13,16 +12,17 @@ public struct CampaignPage {
 
     /// Draws the story of a recorded run; `report` is the command that makes the page of that run.
     public init(_ story: Story, of record: RunRecord, signature: String, report: String) {
-      self.init(story, of: record, capture: nil, signature: signature, report: report)
+      self.init(story, of: record, downtimes: nil, signature: signature, report: report)
     }
 
-    /// The same for a run of real servers, if there is a capture.
+    /// Draws the story of a recorded run, with the periods in which its real servers were down.
     package init(
-      _ story: Story, of record: RunRecord, capture: RunCapture?, signature: String, report: String
+      _ story: Story, of record: RunRecord, downtimes: [NodeDowntime]?, signature: String,
+      report: String
     ) {
       (self.signature, headline) = (signature, story.headline)
       var data: PageData = PageData(story, of: record)
-      data.downtimes = capture.map(PageData.Downtime.all)
+      data.downtimes = downtimes
       html = [
         "<h3>\(HTMLPage.escaped(story.headline))</h3>",
         StorySection.explorer(story, data: data),

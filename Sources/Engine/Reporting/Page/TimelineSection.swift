@@ -1,5 +1,4 @@
 import Exploration
-import OrreryCapture
 import ProtocolKit
 import Simulation
 import Terminal
@@ -45,14 +44,9 @@ struct TimelineSection: Encodable {
 
   init(_ log: MergedLog, story: Story?, data: PageData) {
     (nodes, faults, end) = (data.lanes, data.faults, data.end)
-    let capture: RunCapture = log.run.capture
-    states = capture.states.map {
-      State(node: $0.node, time: capture.time(of: $0.moment) / 1_000, state: $0.state.rawValue)
-    }
-    unread = capture.messages.filter {
-      $0.received == nil && $0.request != nil && $0.role != .handshake
-    }.suffix(Self.mostLines).map {
-      [Int(capture.time(of: $0.sent) / 1_000), $0.sender, $0.recipient]
+    states = log.states.map { State(node: $0.node, time: $0.time / 1_000, state: $0.state) }
+    unread = log.unreadReplies.suffix(Self.mostLines).map {
+      [Int($0.time / 1_000), $0.sender, $0.recipient]
     }
     omitted = max(0, log.entries.count { $0.kind == .log } - Self.mostLines)
     var surplus: Int = omitted
