@@ -51,14 +51,28 @@ package final class CapturedDisk {
     fileprivate let sequence: Int?
   }
 
+  /// Unsynced changes that a power loss has undone.
+  package struct LostChange: Sendable {
+    /// The changes as a noun phrase, such as `2 unsynced writes to log`.
+    package let text: String
+    /// The names of the files that were changed.
+    package let files: [String]
+    /// Whether the change was to a name or an inode, and not to the contents of a file.
+    package let isOfMetadata: Bool
+
+    package init(_ text: String, to files: [String], isOfMetadata: Bool) {
+      (self.text, self.files, self.isOfMetadata) = (text, files, isOfMetadata)
+    }
+  }
+
   /// The truncation of a file to `size`, or if that is nil, the removal of the file's last name.
   package typealias Cut = (file: Int, name: String, size: Int?, moment: Moment)
 
   package private(set) var writes: [Write] = []
   package private(set) var operations: [Operation] = []
   package private(set) var cuts: [Cut] = []
-  /// Each power loss, with phrases that say what it took from which files.
-  package private(set) var powerLosses: [(moment: Moment, items: [String])] = []
+  /// What each power loss took.
+  package private(set) var powerLosses: [(moment: Moment, items: [LostChange])] = []
   /// Whether a program has mapped a file writable, so that some writes are noticed late.
   package var hasMappings: Bool = false
   /// An offset that is added to inode numbers.
@@ -130,7 +144,7 @@ package final class CapturedDisk {
     }
   }
 
-  package func losePower(taking items: [String]) {
+  package func losePower(taking items: [LostChange]) {
     if let moment = capture?.stamp() { powerLosses.append((moment, items)) }
   }
 

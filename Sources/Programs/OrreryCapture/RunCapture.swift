@@ -58,6 +58,12 @@ package final class RunCapture: @unchecked Sendable {
   /// How long the boot of the cluster took.
   private var bootTime: NanosecondCount = 0
   package var strikes: [CapturedStrike] = []
+  /// The sentences of those strikes in which a fault found nothing to act on.
+  package var misses: [String] = []
+  /// Each time that a program ended, deadlocked or ran out of time, with the sentence that says so.
+  package private(set) var exits: [(node: Int, moment: Moment, text: String)] = []
+  /// How many system calls have taken virtual time, outside of `setup`; a deterministic measure of a run's cost.
+  package var timedCalls: Int = 0
   package var volumes: CapturedVolumes = CapturedVolumes()
   package var stalls: [CapturedStall] = []
   package var waits: [CapturedWaits] = []
@@ -115,6 +121,8 @@ package final class RunCapture: @unchecked Sendable {
         node: node, moment: stamp(), text: text, isError: isError, isComplaint: isComplaint,
         isFrame: isFrame))
   }
+
+  package func note(exit text: String, of node: Int) { exits.append((node, stamp(), text)) }
 
   package func note(_ state: NodeState, of node: Int) {
     if lastStates.updateValue(state, forKey: node) != state {

@@ -17,6 +17,16 @@ struct Journal {
     /// The kernel has begun to write a file back, and the commit waits for that (`auto_da_alloc`).
     case flushed(DataFile)
 
+    /// The paths of the files whose name or inode it changes.
+    var paths: [String] {
+      switch self {
+      case .made(let path), .removed(let path, _, _, _): [path]
+      case .renamed(let one, let other), .exchanged(let one, let other): [one, other]
+      case .changed(_, let inode): [inode.name]
+      case .resized, .flushed: []
+      }
+    }
+
     var isName: Bool {
       switch self {
       case .made, .renamed, .exchanged, .removed: true

@@ -162,16 +162,22 @@ extension NodeDisk {
       return (file.name, loss)
     }
     captureLossOfNames()
-    let names: [String] = journal.entries.reversed().compactMap { undo($0.entry) }.reversed()
+    let names: [CapturedDisk.LostChange] = journal.entries.reversed().compactMap { record in
+      undo(record.entry).map {
+        CapturedDisk.LostChange($0, to: record.entry.paths, isOfMetadata: true)
+      }
+    }.reversed()
     journal = Journal(committed: sequence)
     dirty = []
     undoBytes = 0
     hasSharedMappings = false
     hasOverflowed = false
     survey()
-    let items: [String] = losses.flatMap { $1.clauses(about: $0) } + names
-    capture?.losePower(taking: items)
-    return (items, losses.contains { $1.isTorn })
+    let contents: [CapturedDisk.LostChange] = losses.flatMap { name, loss in
+      loss.clauses(about: name).map { CapturedDisk.LostChange($0, to: [name], isOfMetadata: false) }
+    }
+    capture?.losePower(taking: contents + names)
+    return ((contents + names).map(\.text), losses.contains { $1.isTorn })
   }
 
   /// Turns over one bit among the sectors that hold anything but zeros; returns the name of its file.

@@ -122,9 +122,11 @@ final class ProcessFaults {
     order.command.map(node.commands.withdraw)
     if case .killProcess(let text, _) = fault, !order.hasStruck {
       let wanted: String = text.map { " with \"\($0)\" in its command line" } ?? ""
-      node.tell("had no process\(wanted) to kill")
+      node.tell(miss: "had no process\(wanted) to kill")
     }
-    if case .deploy = fault, !order.hasStruck { node.tell("had no ready server to deploy anew") }
+    if case .deploy = fault, !order.hasStruck {
+      node.tell(miss: "had no ready server to deploy anew")
+    }
     return true
   }
 

@@ -141,8 +141,10 @@ struct ServerMachine: StateMachine {
       effects.note("\(id) \(hit.deed)")
     }
     session.clients.record(activity.reports, of: node, with: &effects)
-    if !step.program.lockCycle.isEmpty, !node.isClient { effects.note("\(id) is in a deadlock") }
-    if let end = activity.end { effects.note("\(id) \(end)") }
+    if !step.program.lockCycle.isEmpty, !node.isClient {
+      node.tell(exit: "is in a deadlock", with: &effects)
+    }
+    if let end = activity.end { node.tell(end: end, with: &effects) }
     session.collectStrikes(of: node)
     for text in node.endings { effects.note(Sentence(text, about: [.destruction, id.subject])) }
     node.endings = []

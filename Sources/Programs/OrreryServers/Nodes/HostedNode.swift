@@ -203,6 +203,23 @@ final class HostedNode {
     strikes.append(HostStrike(effect, at: id, text: "\(id) \(predicate)"))
   }
 
+  /// Adds a sentence which says that a fault found nothing to act on at this node.
+  func tell(miss predicate: String) {
+    tell(predicate)
+    host.capture?.misses.append("\(id) \(predicate)")
+  }
+
+  /// Adds a sentence which says that its program has ended, has deadlocked or has run out of time.
+  func tell(exit predicate: String, with effects: inout Effects<Frame>) {
+    effects.note("\(id) \(predicate)")
+    host.capture?.note(exit: "\(id) \(predicate)", of: id.denseIndex)
+  }
+
+  /// Adds a sentence which says how its program has ended, by itself or at a limit of the supervisor.
+  func tell(end: ProgramFailure, with effects: inout Effects<Frame>) {
+    if end.isExit { tell(exit: "\(end)", with: &effects) } else { effects.note("\(id) \(end)") }
+  }
+
   /// Adds a sentence that the story puts after the log lines of this step.
   func tell(ending predicate: String) { endings.append("\(id) \(predicate)") }
 }

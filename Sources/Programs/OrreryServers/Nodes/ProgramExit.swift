@@ -24,12 +24,7 @@ struct ProgramExit {
   var detail: String { end.words(under: limits, place: step.spinningPlace).1 }
   var isSuccess: Bool { end == .exited(code: 0) }
 
-  private var isAtLimit: Bool {
-    switch end {
-    case .exited, .killed: false
-    default: true
-    }
-  }
+  private var isAtLimit: Bool { !end.isExit }
 
   /// The usual mistake behind it, if there is one.
   var hints: [String] {
@@ -172,5 +167,15 @@ struct ProgramExit {
     verdicts.record(violation)
     node.tell(ending: "\(end)")
     return true
+  }
+}
+
+extension ProgramFailure {
+  /// Whether the program exited or died of a signal, as opposed to reaching a limit of the supervisor.
+  var isExit: Bool {
+    switch self {
+    case .exited, .killed: true
+    default: false
+    }
   }
 }

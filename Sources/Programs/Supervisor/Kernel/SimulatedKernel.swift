@@ -30,6 +30,8 @@ final class SimulatedKernel {
   var snapshotObstacle: String?
   /// The node that owns the program if that is a real server; nil for a Maelstrom node.
   unowned let host: Host?
+  /// Whether the program is a command of `setup`.
+  let isSetup: Bool
   let instruments: Instruments
   let log: CallLogger?
   let debugger: GDBStub?
@@ -45,6 +47,7 @@ final class SimulatedKernel {
   /// Starts the program, which is then stopped after its exec.
   init(_ launch: Launch, seed: UInt64, switching: UInt64, on host: Host?) throws(ProgramFailure) {
     (self.host, randomness) = (host, ProgramRandomness(seed: seed))
+    isSetup = launch.isSetup
     clock = VirtualClock(
       randomness: randomness, epoch: host?.plan.epoch ?? CalendarTime.usual.nanoseconds)
     memory = MemoryAccount(limits: launch.limits)

@@ -157,7 +157,7 @@ final class TestDeadline {
     node.unendedAssertion = nil
     let waits: Bool = node.host.askForTracebacks() || watch != nil
     let state: String = watch == nil ? "is in a deadlock" : "has run out of time"
-    effects.note("\(node.id) \(state)\(waits ? ", and is asked for a traceback" : "")")
+    node.tell(exit: state + (waits ? ", and is asked for a traceback" : ""), with: &effects)
     effects.setTimer(NodeTimer.end, after: waits ? Self.tracebackTime : .zero)
   }
 

@@ -1,5 +1,6 @@
 #if os(Linux)
 import Determinism
+import OrreryCapture
 import OrreryLinux
 import OrreryPlatform
 
@@ -192,6 +193,8 @@ final class Tracer {
     thread.process.sleepsInRow = thread.isIn(.nanosleep) ? thread.process.sleepsInRow + 1 : 0
     kernel.log?.begin(row, of: thread)
     guard calls.isImmediate(row, in: context) else {
+      // A warm cache skips `setup`, so its calls would make the count depend on the machine.
+      if !kernel.isSetup { kernel.host?.capture?.timedCalls += 1 }
       pacer.charge(thread, for: row, isPolling: calls.isPolling(row))
       return false
     }
