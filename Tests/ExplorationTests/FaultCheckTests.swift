@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Reporting
+@testable import Exploration
 
 @Suite struct FaultCheckTests {
   /// Every third entry strikes nothing.
@@ -19,7 +19,7 @@ import Testing
   func `the needed fault is found whatever is suspected`(needed: Int) {
     for suspect in Self.struck {
       let check = check(needing: [needed], suspects: [suspect])
-      #expect(check.deciding == needed && check.isEnoughAlone == true)
+      #expect(check.deciding == needed && check.isNeeded && check.isEnoughAlone == true)
       #expect(check.runs <= (suspect == needed ? 3 : 8))
       #expect(Self.struck.filter { !check.clears($0) } == [needed])
     }
@@ -38,7 +38,7 @@ import Testing
 
   @Test func `a search that is cut short claims nothing`() {
     let check = check(needing: [4], suspects: [20], budget: 2)
-    #expect(check.deciding == nil && !check.needsNoFault && check.runs == 2)
+    #expect(check.deciding == nil && !check.isNeeded && !check.needsNoFault && check.runs == 2)
     #expect(check.admits(4) && !check.admits(20))
   }
 }

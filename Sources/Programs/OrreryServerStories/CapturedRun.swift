@@ -1,19 +1,20 @@
+import Reporting
 import Determinism
 import Exploration
 import Histories
 import OrreryCapture
 import ProtocolKit
 import Simulation
-import Terminal
 
 /// A run of real servers: its events and its history, joined with what its programs sent, wrote and logged.
 struct CapturedRun {
-  /// An operation of the history with its place in the run.
+  /// An operation of the history, with the node that invoked it and the moments of its invocation and completion.
   struct Call {
     let id: OperationID
     let operation: Operation
     let node: Int
     let begins: Moment
+    /// When the operation completed; nil if it never did.
     fileprivate(set) var ends: Moment?
 
     var hasSucceeded: Bool { if case .ok = operation.completion { true } else { false } }
@@ -29,7 +30,7 @@ struct CapturedRun {
       }
     }
 
-    /// What an operation says that a server has reported.
+    /// The operation as a clause, for operations by which a server reports its own action, such as starting a job.
     var report: String {
       let (id, key): (NodeID, Value) = (NodeID(node), operation.invocation.key)
       return switch function {
@@ -41,15 +42,17 @@ struct CapturedRun {
       }
     }
 
+    /// The result of the operation in words.
     var answer: String { OperationWords(operation).answer }
   }
 
   let record: RunRecord
   @Boxed private(set) var capture: RunCapture
-  /// By their positions in the history.
+  /// All operations, indexed by their positions in the history.
   private(set) var calls: [Call] = []
-  /// The requests of each node in order, without handshakes.
+  /// The requests that each node sent, in order and without handshakes, indexed by node.
   private(set) var requests: [[CapturedMessage]]
+  /// The messages of each connection, indexed by the number of its flow.
   private var messagesOfFlows: [[CapturedMessage]]
 
   init(_ record: RunRecord, capture: RunCapture) {
@@ -76,6 +79,7 @@ struct CapturedRun {
 
   var events: ChunkedLog<TraceEvent> { record.recorder.events }
   var end: Moment { events.last?.end ?? .boot }
+  /// Whether the finding is that a value or a job took effect twice.
   var isAboutDuplicate: Bool { record.outcome.finding?.kind.hasSuffix("duplicated") == true }
 
   func isServer(_ node: Int) -> Bool { node < record.world.cluster.serverCount }
@@ -86,7 +90,9 @@ struct CapturedRun {
 
   func messages(on flow: CapturedFlow) -> [CapturedMessage] { messagesOfFlows[flow.number] }
 
-  /// Until its client has closed it; a power loss closes nothing, and ends it all the same.
+  /// The time for which a connection was open, as its client saw it.
+  ///
+  /// A power loss of the client closes nothing, but ends the connection all the same.
   func life(of flow: CapturedFlow) -> ClosedRange<Instant> {
     let opened: Moment = flow.history.opened
     let close: Moment? =
@@ -98,7 +104,7 @@ struct CapturedRun {
     return opened.instant...max(opened, close ?? end).instant
   }
 
-  /// What a client has sent while one of its operations was open.
+  /// The requests that a client sent while one of its operations was open.
   func traffic(of call: Call) -> ArraySlice<CapturedMessage> {
     // What a worker reports about a job is no request.
     guard !isServer(call.node) else { return [] }
@@ -111,7 +117,7 @@ struct CapturedRun {
     return all[low...].prefix { $0.sent < call.ends ?? end }
   }
 
-  /// Each time that another node of a role becomes its leader.
+  /// Each moment at which a node became the leader of its role.
   var leaderChanges: [(moment: Moment, node: Int)] {
     events.flatMap { event in
       event.details.compactMap {
@@ -122,50 +128,49 @@ struct CapturedRun {
 }
 
 extension Moment {
-  /// Before every event.
+  /// A moment that is ordered after the whole boot and before every event.
   static let boot: Moment = Moment(event: 0, time: 0, serial: .max)
 
+  /// The virtual time of the moment; every moment of the boot maps to the start of the run.
   var instant: Instant { .start + Nanoseconds(event == 0 ? 0 : time) }
+
+  /// The virtual time from an earlier moment to this one.
+  func elapsed(since earlier: Moment) -> Nanoseconds { Nanoseconds(time - earlier.time) }
 }
 
 extension TraceEvent {
-  /// Before and after all that programs did in it.
+  /// A moment before everything that programs did during this event.
   var start: Moment { moment(serial: .min) }
+  /// A moment after everything that programs did during this event.
   var end: Moment { moment(serial: .max) }
 
   private func moment(serial: Int) -> Moment {
     Moment(event: Int(id.number), time: Int64(instant.nanosecondsSinceStart), serial: serial)
   }
 
-  /// What is told of it, without log lines.
+  /// The sentences that the simulation attached to this event, apart from the log lines of programs.
   var remarks: [Sentence] { sentences.filter { !$0.subjects.contains(.logLine) } }
 }
 
 extension CapturedMessage {
-  /// Its recipient, with the port if that is a server's.
+  /// A reply that takes this long has its delay stated; healthy replies are much faster.
+  private static let notableWait: Nanoseconds = .milliseconds(500)
+
+  /// The recipient of the message, with the server's port if the message is a request.
   var address: String { "\(NodeID(recipient))" + (isRequest ? ":\(port)" : "") }
 
-  func quoted(to length: Int) -> String {
-    // A word cannot be wrapped, so a long one, such as compact JSON, gets a blank after each comma.
-    let words: [String] = text.split(separator: " ").map {
-      $0.count > 50 ? String($0.replacing(",", with: ", ")) : String($0)
-    }
-    // Keys often differ only in a number at their end.
-    let most: Int = max(50, length / 2)
-    let short: [String] = words.joined(separator: " ").split(separator: " ")
-      .map { $0.count > most ? "\($0.prefix(most - 23))...\($0.suffix(20))" : String($0) }
-    return "`\(TextLayout.truncated(short.joined(separator: " "), to: length))`"
-  }
+  /// The decoded message in backticks, cut to `length` characters.
+  func quoted(to length: Int) -> String { "`\(Quotation.fitting(text, into: length))`" }
 
-  /// A request and its reply.
+  /// This request and its reply as quotes of at most `length` characters each, with any delay or loss.
   func exchange(to length: Int) -> String {
     guard received != nil else {
       return "\(quoted(to: length)), which \(NodeID(recipient)) never reads"
     }
     guard let reply else { return quoted(to: length) + (role == .ordinary ? " (no reply)" : "") }
-    let wait: Int64 = sent.event == 0 ? 0 : reply.sent.time - sent.time
+    let wait: Nanoseconds = sent.event == 0 ? .zero : reply.sent.elapsed(since: sent)
     return "\(quoted(to: length)) -> \(reply.quoted(to: length))"
-      + (wait < 500_000_000 ? "" : " (after \(TimeScale.duration(UInt64(wait))))")
+      + (wait < Self.notableWait ? "" : " (after \(TimeScale.duration(UInt64(wait.count))))")
       + (reply.received == nil ? ", a reply that \(NodeID(sender)) never reads" : "")
   }
 }

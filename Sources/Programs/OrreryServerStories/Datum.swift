@@ -1,32 +1,35 @@
+import Reporting
 import Checking
 import Determinism
 import Exploration
 import Histories
 import OrreryCapture
 
-/// The value that a finding is about, and how to know it in the bytes of messages and files.
+/// The value that a finding is about, and how to recognise it in the bytes of messages and files.
 ///
-/// Workloads write small numbers, which occur everywhere by chance. So a datum is known by a unique ID in
-/// its request, or else by that whole request, and only then by its digits.
+/// Workloads write small numbers, which occur everywhere by chance. So a datum is recognised by a unique ID in its
+/// request, or else by that whole request, and only failing both by its digits.
 struct Datum {
-  /// The functions that add a value to a collection.
-  static let adders: [String] = ["add", "enqueue", "submit"]
-
-  /// The operation that wrote it.
+  /// The operation that wrote the datum.
   let call: CapturedRun.Call
-  /// What a story calls it.
+  /// What the story calls the datum, such as `the value 7` or `job 29`.
   let name: String
-  /// The request that carried it; if its digits show in none, the last one of the operation.
+  /// The word and the number by which a log line or a message may mention the datum.
+  let mention: NumberedName
+  /// The request that carried the datum to a server; if no request shows its digits, the operation's last request.
   let carrier: CapturedMessage
-  /// Bytes that stand for it wherever they occur; empty if there are only its digits.
+  /// Byte strings that identify the datum wherever they occur; empty if it can be recognised only by its digits.
   private(set) var marks: [[UInt8]] = []
+  /// The datum's number in decimal ASCII digits.
   private let digits: [UInt8]
 
+  /// Finds the datum of a run's finding; returns nil if the finding is not about a single written value.
   init?(in run: CapturedRun) {
     guard let call = Self.writer(in: run) else { return nil }
     self.init(writtenBy: call, in: run)
   }
 
+  /// Describes the value that an operation wrote; returns nil unless it is an integer and a request was sent.
   init?(writtenBy call: CapturedRun.Call, in run: CapturedRun) {
     guard case .integer(let number) = call.operation.written,
       let last = run.traffic(of: call).last
@@ -35,8 +38,10 @@ struct Datum {
     let traffic: ArraySlice<CapturedMessage> = run.traffic(of: call)
     (self.call, self.digits) = (call, digits)
     name = call.function == "submit" ? "job \(number)" : "the value \(number)"
+    mention = NumberedName(
+      word: call.function == "submit" ? "job" : "value", digits: String(number))
     let spelled: [CapturedMessage] = traffic.filter {
-      $0.received != nil && ArraySlice($0.text.utf8).place(ofNumber: digits) != nil
+      $0.received != nil && ArraySlice($0.text.utf8).index(ofNumber: digits) != nil
     }
     // A server may redirect or refuse it, so the one that was asked last counts.
     carrier = spelled.first { $0.recipient == spelled.last?.recipient } ?? last
@@ -52,6 +57,7 @@ struct Datum {
     if isCopied { marks = [whole] }
   }
 
+  /// The operation that wrote the value which the finding is about.
   private static func writer(in run: CapturedRun) -> CapturedRun.Call? {
     guard let evidence = run.record.evidence, evidence.essential != nil, evidence.cycle.isEmpty
     else { return nil }
@@ -59,69 +65,62 @@ struct Datum {
     let told: [CapturedRun.Call] = run.record.toldOperations.map { run.calls[$0.position] }
     let named: Int64? = evidence.detail.text.split(separator: " ").lazy.compactMap { Int64($0) }
       .first
-    return told.first { adders.contains($0.function) && $0.hasSucceeded }
+    return told.first { Operation.addingFunctions.contains($0.function) && $0.hasSucceeded }
       ?? run.calls.first {
-        adders.contains($0.function) && $0.operation.written == named.map(Value.integer)
+        Operation.addingFunctions.contains($0.function)
+          && $0.operation.written == named.map(Value.integer)
       }
   }
 
-  /// Whether only its digits can show it, so that a match needs more evidence.
-  var isFaint: Bool { marks.isEmpty }
+  /// Whether the datum can be recognised only by its digits, so that a match needs further evidence.
+  var hasOnlyDigits: Bool { marks.isEmpty }
 
-  /// Whether its digits stand in its request.
+  /// Whether the datum's digits appear as text in the request that carried it.
   var isSpelled: Bool {
-    carrier.bytes.place(ofNumber: digits) != nil
-      || ArraySlice(carrier.text.utf8).place(ofNumber: digits) != nil
+    carrier.bytes.index(ofNumber: digits) != nil
+      || ArraySlice(carrier.text.utf8).index(ofNumber: digits) != nil
   }
 
-  /// Whether those are so few that they may match by chance all the same.
-  var isDoubtful: Bool { isFaint && digits.count == 1 }
+  /// Whether the datum is recognised by a single digit, which may well match by chance.
+  var isDoubtful: Bool { hasOnlyDigits && digits.count == 1 }
 
-  /// Where it stands in some bytes.
-  func place(in bytes: ArraySlice<UInt8>) -> Int? {
-    isFaint ? bytes.place(ofNumber: digits) : marks.compactMap { bytes.place(of: $0) }.min()
+  /// The index at which the datum first occurs in some bytes; nil if it does not occur.
+  func index(in bytes: ArraySlice<UInt8>) -> Int? {
+    hasOnlyDigits ? bytes.index(ofNumber: digits) : marks.compactMap { bytes.place(of: $0) }.min()
   }
 
-  /// The lengths in a protocol's framing are digits too, so those are looked for in its decoded text.
+  /// Whether a message carries the datum.
+  ///
+  /// The lengths in a protocol's framing are digits too, so a match of mere digits must also show in the decoded text.
   func isIn(_ message: CapturedMessage) -> Bool {
-    if call.function == "submit", TestClue.names(name, in: message.text) { return true }
-    guard place(in: message.bytes) != nil else { return false }
-    return !isFaint || message.role == .opaque || place(in: ArraySlice(message.text.utf8)) != nil
-  }
-}
-
-extension Operation {
-  /// The job, the element, or the new value of the register.
-  var written: Value {
-    guard invocation.function != "submit" else { return invocation.key }
-    return if case .list(let parts) = invocation.input { parts.last ?? .none } else {
-      invocation.input
-    }
-  }
-}
-
-extension RunRecord {
-  /// The last write to its key that was acknowledged before the impossible operation began.
-  var missedWrite: OperationID? {
-    guard let culprit = evidence?.explanation?.operation else { return nil }
-    let (all, late) = (history.operations, history.operations[culprit.position])
-    return all.indices.last { place in
-      guard case .ok = all[place].completion else { return false }
-      return all[place].invocation.key == late.invocation.key && all[place].written != .none
-        && all[place].completedAt ?? .max < late.invokedAt
-    }.map(OperationID.init)
+    if call.function == "submit", mention.isIn(message.text) { return true }
+    guard index(in: message.bytes) != nil else { return false }
+    return !hasOnlyDigits || message.role == .opaque
+      || index(in: ArraySlice(message.text.utf8)) != nil
   }
 }
 
 extension ArraySlice<UInt8> {
-  /// Where some digits stand as a number of their own in text: not in a word, a time, an address or binary data.
-  func place(ofNumber digits: [UInt8]) -> Int? {
+  /// How many bytes on each side of a number must be text, so that binary data is not taken for digits.
+  private static let context: Int = 4
+  /// The shortest hexadecimal word that counts as a unique ID; MongoDB's object IDs have 24 digits.
+  private static let shortestIdentifier: Int = 24
+  /// How many IDs of one request are kept, since each is searched for in all traffic and all writes.
+  private static let mostIdentifiers: Int = 16
+  /// How far into a request IDs are looked for, which bounds the work for a bulk upload.
+  private static let searchedBytes: Int = 65_536
+
+  /// The index at which some digits form a number of their own: not part of a word, a time, an address or binary data.
+  func index(ofNumber digits: [UInt8]) -> Int? {
     place(of: digits) { start in
-      let (before, after) = (self[..<start].suffix(4), self[(start + digits.count)...].prefix(4))
+      let (before, after) = (
+        self[..<start].suffix(Self.context), self[(start + digits.count)...].prefix(Self.context)
+      )
       let goesOn = { (near: UInt8?, far: UInt8?) -> Bool in
         near?.isOfWord == true || near.map(".:-".utf8.contains) == true && far?.isDigit == true
       }
-      return (before + after).allSatisfy { $0 < 128 } && before.isText && after.isText
+      return (before + after).allSatisfy { Unicode.ASCII.isASCII($0) } && before.isText
+        && after.isText
         && !goesOn(before.last, before.dropLast().last)
         && !goesOn(after.first, after.dropFirst().first)
     }
@@ -129,15 +128,23 @@ extension ArraySlice<UInt8> {
 
   fileprivate func has(_ part: [UInt8]) -> Bool { place(of: part) != nil }
 
-  /// Its first UUIDs and other long hexadecimal words.
+  /// The first distinct UUIDs and other long hexadecimal words in these bytes.
   fileprivate var identifiers: [[UInt8]] {
-    let words = prefix(65_536).split { !$0.isOfWord && $0 != UInt8(ascii: "-") }
-    return words.filter { $0.count >= 24 && $0.allSatisfy("0123456789abcdefABCDEF-".utf8.contains) }
-      .prefix(16).reduce(into: []) { if !$0.contains(Array($1)) { $0.append(Array($1)) } }
+    let words = prefix(Self.searchedBytes).split { !$0.isOfWord && $0 != UInt8(ascii: "-") }
+    return words.filter {
+      $0.count >= Self.shortestIdentifier && $0.allSatisfy("0123456789abcdefABCDEF-".utf8.contains)
+    }
+    .prefix(Self.mostIdentifiers).reduce(into: []) {
+      if !$0.contains(Array($1)) { $0.append(Array($1)) }
+    }
   }
 }
 
 extension UInt8 {
-  fileprivate var isDigit: Bool { (48...57).contains(self) }
-  fileprivate var isOfWord: Bool { isDigit || (97...122).contains(self | 32) }
+  var isDigit: Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(self) }
+  /// Whether the byte is an ASCII letter or digit.
+  fileprivate var isOfWord: Bool {
+    isDigit || (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(self)
+      || (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(self)
+  }
 }

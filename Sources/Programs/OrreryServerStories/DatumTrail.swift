@@ -1,36 +1,46 @@
+import Reporting
 import Determinism
 import OrreryCapture
 import ProtocolKit
 
-/// The messages and the writes that carried a datum, up to the operation that shows the violation.
+/// The messages between servers and the disk writes that carried a datum, up to the moment when the violation showed.
 struct DatumTrail {
+  /// A write to a node's disk, with the offset in the file at which the datum stands.
   typealias Write = (node: Int, write: CapturedDisk.Write, offset: Int)
 
+  /// How many messages are kept, the first and the last ones; more would not fit into a story.
   private static let mostMessages: Int = 8
+  /// How many writes are kept for each node; a server usually has a log, a data file and an index.
   private static let mostFiles: Int = 3
-  /// How soon after a node has got a datum it must pass on something that only resembles it.
-  private static let soon: Int64 = 1_000_000_000
+  /// If only digits match, a node must send or write them within this time of receiving the datum.
+  ///
+  /// A longer time would follow slower replication, and admit more matches by chance.
+  private static let soon: Nanoseconds = .seconds(1)
 
   let datum: Datum
-  /// From the arrival of its request until the last reply of its operation left the server.
+  /// The time from the arrival of the datum's request at its server until that server sent the operation's last reply.
   let service: ClosedRange<Moment>
+  /// The messages that carried the datum from server to server, in order.
   private(set) var messages: [CapturedMessage] = []
+  /// The disk writes that stored the datum.
   private(set) var writes: [Write] = []
-  /// Whether those are chosen by their time alone, because none shows the datum.
+  /// Whether the messages, and whether the writes, were chosen only by their time because none of them shows the datum.
   private(set) var isByTime: (network: Bool, disk: Bool) = (false, false)
-  /// When each node got it.
+  /// For each node that received the datum, when it first did.
   private(set) var holders: SortedMap<Int, Moment> = SortedMap()
 
   private let run: CapturedRun
   private let end: Moment
 
+  /// The node to which the client sent the datum.
   var server: Int { datum.carrier.recipient }
 
+  /// Whether a power loss or a failed sync undid one of the writes.
   var hasLostWrite: Bool {
     writes.contains { if case .lost = $0.write.fate { true } else { false } }
   }
 
-  /// Nil if its request reached no server.
+  /// Follows a datum until the moment `end`; returns nil if its request reached no server.
   init?(of datum: Datum, in run: CapturedRun, until end: Moment) {
     guard let arrival = datum.carrier.received else { return nil }
     let reply: Moment? = run.traffic(of: datum.call).last {
@@ -46,14 +56,16 @@ struct DatumTrail {
     if writes.isEmpty { writes = nextWrites }
   }
 
-  /// Digits count only from a node that has just got the datum, on a link that had not shown them before.
+  /// Collects the messages that show the datum, and notes which nodes have received it.
+  ///
+  /// Mere digits count only if their sender has just received the datum, and its link had not shown them before.
   private mutating func findMessages() {
     var known: Set<[Int]> = []
     for message in run.capture.messages.prefix(while: { $0.sent < end })
     where run.isServer(message.sender) && run.isServer(message.recipient) && datum.isIn(message) {
       let isFirst: Bool = known.insert([message.sender, message.recipient]).inserted
       guard let since = holders[message.sender], since < message.sent,
-        !datum.isFaint || isFirst && message.sent.time - since.time < Self.soon
+        !datum.hasOnlyDigits || isFirst && message.sent.elapsed(since: since) < Self.soon
       else { continue }
       if messages.count == Self.mostMessages { messages.remove(at: Self.mostMessages / 2) }
       messages.append(message)
@@ -62,29 +74,33 @@ struct DatumTrail {
     }
   }
 
-  /// The first write that shows it in each file, and of a duplicate the later ones too.
+  /// Collects a node's first write that shows the datum in each file; for a duplicated datum, the later writes too.
   private mutating func findWrites(of node: Int, since: Moment) {
     var (known, found): (Set<Int>, [Write]) = ([], [])
     for write in run.capture.disk(of: node).writes.prefix(while: { $0.moment < end })
     where !known.contains(write.file.number) {
-      guard let place = datum.place(in: write.bytes[...]) else { continue }
-      if datum.isFaint || !run.isAboutDuplicate {
+      guard let index = datum.index(in: write.bytes[...]) else { continue }
+      if datum.hasOnlyDigits || !run.isAboutDuplicate {
         known.insert(write.file.number)
       }
-      if since < write.moment, !datum.isFaint || write.moment.time - since.time < Self.soon {
-        found.append((node, write, write.offset + place))
+      if since < write.moment,
+        !datum.hasOnlyDigits || write.moment.elapsed(since: since) < Self.soon
+      {
+        found.append((node, write, write.offset + index))
       }
     }
     writes += found.prefix(Self.mostFiles)
   }
 
-  /// What the server sent each other server next; of those while it served the request, the largest.
+  /// A guess for a datum that no message shows: the next message from its server to each other server.
+  ///
+  /// If the server sent several while it served the request, the largest is taken.
   private var nextMessages: [CapturedMessage] {
     var next: [CapturedMessage?] = run.requests.map { _ in nil }
     for message in run.capture.messages
     where message.sender == server && run.isServer(message.recipient) && message.sent < end
       && service.lowerBound < message.sent
-      && message.sent.time - service.upperBound.time < Self.soon
+      && message.sent.elapsed(since: service.upperBound) < Self.soon
     {
       let isBetter: Bool? = next[message.recipient].map {
         service.contains(message.sent) && message.bytes.count > $0.bytes.count
@@ -94,14 +110,16 @@ struct DatumTrail {
     return Array(next.compactMap(\.self).prefix(Self.mostMessages))
   }
 
-  /// When the server's program next ended, and so forgot what it had not written.
+  /// When the program of the datum's server next ended, and so lost what it had only in memory.
   var serverEnd: Moment? {
     run.capture.states.first {
       $0.node == server && $0.state == .down && service.lowerBound < $0.moment && $0.moment < end
     }?.moment
   }
 
-  /// The last write to each file while the server served the request; without any, the next to its busiest file.
+  /// A guess for a datum that no write shows: the server's last write to each file while it served the request.
+  ///
+  /// If it wrote nothing then, its next write to its busiest file is taken.
   private var nextWrites: [Write] {
     let all: [CapturedDisk.Write] = run.capture.disk(of: server).writes
     var last: SortedMap<String, CapturedDisk.Write> = SortedMap()

@@ -1,3 +1,4 @@
+import Reporting
 import Checking
 import Determinism
 import Exploration
@@ -6,29 +7,51 @@ import OrreryCapture
 import ProtocolKit
 import Simulation
 
-/// Where a finding in real servers shows, followed back to the last success of the processes that failed.
+/// At which nodes and in which period the finding of a run shows, and what went wrong for those nodes meanwhile.
 struct Failure {
+  /// For how many failing nodes the waiting threads are described; each takes up to three steps.
+  private static let mostSurveyedNodes: Int = 2
+  /// A connection counts as stuck only if its node has sent nothing on it for this long, which a merely slow reply
+  /// rarely takes.
+  private static let leastIdleTime: Nanoseconds = .seconds(3)
+  /// How long after a job was accepted a fault may still be what kept the workers from taking it.
+  private static let jobPickupTime: Nanoseconds = .seconds(5)
+
   /// An open connection that a node was left waiting on.
-  typealias Stall = (flow: CapturedFlow, patience: Int64?, setback: Setback?)
+  ///
+  /// `patience` is the nanoseconds until TCP would give up on it, or nil if it never would. The last part is its
+  /// unanswered request.
+  typealias StuckConnection = (
+    flow: CapturedFlow, patience: Int64?, failedExchange: FailedExchange?
+  )
 
-  /// Whether something stopped happening, so that the cause lies at the last success and not at the end.
-  let isSilence: Bool
+  /// Whether the finding is that something stopped happening.
+  ///
+  /// The cause then lies near the last success, not the end.
+  let isLiveness: Bool
+  /// The nodes at which the failure shows.
   let nodes: [Int]
+  /// The test that failed, if the finding is about one.
   let test: FailedTestRecord?
+  /// For a liveness failure, the last operation of the failing nodes that succeeded.
   private(set) var lastSuccess: CapturedRun.Call?
+  /// The operation that a hung driver never answered.
   private(set) var hungCall: CapturedRun.Call?
-  /// From the last success, or the start of the test or the run, until it showed.
+  /// The time from the last success, or from the start of the test or the run, until the failure showed.
   private(set) var period: ClosedRange<Instant>
-  /// What went wrong for its nodes in that time.
-  private(set) var setbacks: [Setback] = []
-  private(set) var waits: [(survey: CapturedWaits, stalls: [Stall])] = []
+  /// The requests and connections of the failing nodes that went wrong within `period`, in order.
+  private(set) var failedExchanges: [FailedExchange] = []
+  /// For a liveness failure, what the threads of each failing node were waiting for, and its stuck connections.
+  private(set) var waits: [(survey: CapturedWaits, stuckConnections: [StuckConnection])] = []
 
-  /// `calls` are the operations that show the violation.
+  /// Locates the failure.
+  ///
+  /// `calls` are the operations that show the violation, and `end` is when it showed.
   init(in run: CapturedRun, shownBy calls: [CapturedRun.Call], until end: Moment) {
     let (property, kind): (String, String) = (
       run.record.outcome.finding?.property ?? "", run.record.outcome.finding?.kind ?? ""
     )
-    isSilence =
+    isLiveness =
       ["serves-again", "schedule-runs", "leader-elected"].contains(property)
       || ["stalled", "late"].contains(kind) || kind.hasSuffix("not ready again")
       || property == "test-passes" && kind.contains(" hung") && !kind.contains("failed the test")
@@ -36,18 +59,19 @@ struct Failure {
     nodes = test.map { [$0.node] } ?? Self.nodes(in: run, of: calls)
     period =
       test?.span.map { $0.lowerBound.instant...$0.upperBound.instant } ?? .start...end.instant
-    if isSilence {
+    if isLiveness {
       hungCall = nodes.first.flatMap { Self.hungCall(of: $0, in: run) }
-      waits = nodes.prefix(2).compactMap { Self.waits(of: $0, in: run) }
+      waits = nodes.prefix(Self.mostSurveyedNodes).compactMap { Self.waits(of: $0, in: run) }
       findLastSuccess(in: run, before: calls)
     } else if let first = calls.first, let last = calls.map({ $0.ends ?? end }).max() {
       period = first.begins.instant...max(last, end).instant
     }
-    setbacks = nodes.flatMap { Setback.all(of: $0, in: run, within: period) }
+    failedExchanges = nodes.flatMap { FailedExchange.all(of: $0, in: run, within: period) }
       .sorted { $0.moment < $1.moment }
   }
 
-  /// The workers of jobs; else the nodes that the finding names first, or those of its operations.
+  /// The failing nodes: for a job its workers, and otherwise the nodes that the finding names or that ran its
+  /// operations.
   private static func nodes(in run: CapturedRun, of calls: [CapturedRun.Call]) -> [Int] {
     let all: Range<Int> = 0..<run.record.world.cluster.nodeCount
     if calls.contains(where: { $0.function == "submit" }) {
@@ -64,6 +88,7 @@ struct Failure {
     }
   }
 
+  /// The operation of a node that began closest to the time at which its driver was found to hang.
   private static func hungCall(of node: Int, in run: CapturedRun) -> CapturedRun.Call? {
     guard run.record.outcome.finding?.kind.contains(" hung") == true,
       let time = run.capture.hangs.first(where: { $0.node == node })?.since
@@ -73,33 +98,41 @@ struct Failure {
       .min { abs($0.begins.time - time) < abs($1.begins.time - time) }
   }
 
-  /// A process that hangs is surveyed before it is killed, and every node when the run ends.
+  /// The most telling survey of what a node's threads wait for: the first with a stuck connection, or else the first.
+  ///
+  /// A process that hangs is surveyed before it is killed, and every node is surveyed when the run ends.
   private static func waits(of node: Int, in run: CapturedRun)
-    -> (survey: CapturedWaits, stalls: [Stall])?
+    -> (survey: CapturedWaits, stuckConnections: [StuckConnection])?
   {
     let all = run.capture.waits.filter { $0.node == node && !$0.threads.isEmpty }.map { survey in
-      (survey: survey, stalls: stalls(in: survey, of: run))
+      (survey: survey, stuckConnections: stuckConnections(in: survey, of: run))
     }
-    return all.first { !$0.stalls.isEmpty } ?? all.first
+    return all.first { !$0.stuckConnections.isEmpty } ?? all.first
   }
 
-  private static func stalls(in survey: CapturedWaits, of run: CapturedRun) -> [Stall] {
+  /// The idle connections of a surveyed node that have an unanswered request or a waiting thread, or were dropped.
+  private static func stuckConnections(in survey: CapturedWaits, of run: CapturedRun)
+    -> [StuckConnection]
+  {
     var known: Set<Int> = []
-    return survey.connections.compactMap { number, patience -> Stall? in
+    return survey.connections.compactMap { number, patience -> StuckConnection? in
       let flow: CapturedFlow = run.capture.flows[number]
       let last: CapturedMessage? = run.messages(on: flow).last {
         $0.sender == survey.node && $0.sent < survey.moment
       }
       guard known.insert(number).inserted,
-        survey.moment.instant - (last?.sent ?? flow.history.opened).instant > .seconds(3)
+        survey.moment.instant - (last?.sent ?? flow.history.opened).instant > Self.leastIdleTime
       else { return nil }
       let isOpen: Bool = last?.isRequest == true && last?.reply?.received == nil
-      let setback: Setback? = isOpen ? last.flatMap { Setback($0, in: run) } : nil
+      let failedExchange: FailedExchange? =
+        isOpen ? last.flatMap { FailedExchange($0, in: run) } : nil
       let isAwaited: Bool = survey.threads.contains { $0.flow == number }
-      return setback != nil || isAwaited || flow.isDropped ? (flow, patience, setback) : nil
-    }.sorted { $0.setback != nil && $1.setback == nil }
+      return failedExchange != nil || isAwaited || flow.isDropped
+        ? (flow, patience, failedExchange) : nil
+    }.sorted { $0.failedExchange != nil && $1.failedExchange == nil }
   }
 
+  /// Finds the last success, and narrows `period` to the time from then until the next operation failed.
   private mutating func findLastSuccess(in run: CapturedRun, before calls: [CapturedRun.Call]) {
     let job: CapturedRun.Call? = calls.first { $0.function == "submit" }
     // A stand-in or a new driver may succeed after a hang.
@@ -114,12 +147,13 @@ struct Failure {
         nodes.contains($0.node) && !run.isServer($0.node) && lastSuccess?.ends ?? .boot <= $0.begins
       }
     let end: Instant =
-      next?.ends.map { $0.instant + (job == nil ? .zero : .seconds(5)) } ?? period.upperBound
+      next?.ends.map { $0.instant + (job == nil ? .zero : Self.jobPickupTime) } ?? period.upperBound
     let start: Instant = lastSuccess?.begins.instant ?? .start
     period = start...max(start, end)
   }
 }
 
 extension CapturedFlow {
+  /// Whether a fault dropped the connection without telling either end.
   var isDropped: Bool { history.strikes.contains { $0.effect == "connections-dropped" } }
 }

@@ -1,3 +1,4 @@
+import Reporting
 import Determinism
 import Exploration
 import OrreryCapture
@@ -6,58 +7,73 @@ import Simulation
 
 /// A fault of a run of real servers, with the connections, processes, files or clocks that it struck.
 struct Impact {
+  /// A fault may begin this much later than the time that is computed from the age of its hit, and still account for
+  /// the hit.
+  private static let timingTolerance: Nanoseconds = .microseconds(1)
+
+  /// One effect of a fault: when it occurred, on which connection if any, and the sentence that describes it.
   typealias Hit = (moment: Moment, flow: Int?, text: String?)
 
-  /// These strike connections, and nothing else.
+  /// The kinds of fault that strike single connections, and nothing else.
   private static let ofConnections: [FaultKind] = [
     .connectionReset, .connectionDrop, .lostReply, .httpError, .httpDelay, .httpTruncation,
   ]
-  /// These do nothing unless a program comes upon them.
+  /// The kinds of fault that have no effect unless a program runs into them while they last.
   private static let waiting: [FaultKind] =
     ofConnections + [
       .processKill, .deployment, .dnsFailure, .descriptorExhaustion, .connectionLimit,
       .datagramLoss, .fullDisk, .syncError,
     ]
+  /// The kinds of fault that end processes.
   private static let stopping: [FaultKind] = [
     .crash, .crashLoop, .aimedCrash, .powerLoss, .death, .wipe, .gracefulStop, .processKill,
     .deployment, .rollingRestart, .rollingUpgrade,
   ]
+  /// The kinds of fault that change a node's clock.
   private static let ofClocks: [FaultKind] = [
     .clock, .clockStep, .clockFreeze, .clockSlew, .leapSmear, .timeSyncFailure,
   ]
 
+  /// The fault as the simulation applied it, with its planned beginning and end.
   let member: StoryFaults.Member
+  /// The start of the event in which the fault began.
   let beginning: Moment
+  /// The nodes that the fault is aimed at; empty for a fault of links.
   private(set) var nodes: [Int]
   private(set) var hits: [Hit] = []
+  /// Whether the fault had any effect on the programs.
   private(set) var hasStruck: Bool = false
 
   var kind: FaultKind { member.fault.kind }
+  /// The index of the fault in the fault plan.
   var entry: Int { member.entry }
   var isOfClock: Bool { Self.ofClocks.contains(kind) }
   var isOfConnections: Bool { Self.ofConnections.contains(kind) }
-  /// Whether its length is only how long it may wait for a chance.
+  /// Whether the fault acts in an instant, so that its duration is only how long it may wait for an opportunity.
   var isOfInstant: Bool {
     isOfConnections || kind.isAimed || kind == .clockStep
       || [.processKill, .command, .nameMove, .deployment].contains(kind)
   }
 
-  /// Whether it ends processes.
+  /// Whether the fault ends processes.
   var stops: Bool { Self.stopping.contains(kind) }
 
-  /// When it first struck; the errors of a disk are counted only later.
+  /// When the fault first took effect.
+  ///
+  /// For a lasting fault that is its beginning, since some hits are counted late.
   var moment: Moment { isOfInstant ? hits.first?.moment ?? beginning : beginning }
 
-  /// From then until it has stopped striking.
+  /// The time from the fault's first effect until it stopped having any.
   var period: ClosedRange<Instant> {
     let isOver: Bool = isOfInstant && ![.deployment, .command].contains(kind)
     let end: Instant = isOver ? (hits.last?.moment ?? moment).instant : member.ends
     return moment.instant...max(moment.instant, end)
   }
 
+  /// The fault's first hit on the connection with a flow number.
   func hit(on flow: Int) -> Hit? { hits.first { $0.flow == flow } }
 
-  /// Whether it is of a kind and in a place to disturb a connection, whenever that is open.
+  /// Whether the fault's kind and nodes let it disturb a connection, regardless of when that connection was open.
   func bears(on flow: CapturedFlow) -> Bool {
     guard !isOfConnections else { return hit(on: flow.number) != nil }
     let (client, server): (NodeID, NodeID) = (NodeID(flow.key.client), NodeID(flow.key.server))
@@ -69,7 +85,7 @@ struct Impact {
       && (nodes.contains(flow.key.client) || kind != .dnsFailure && nodes.contains(flow.key.server))
   }
 
-  /// Whether a node felt it, itself or through one of its connections.
+  /// Whether the fault affected a node, either directly or through one of the node's connections.
   func meets(_ node: Int, in run: CapturedRun) -> Bool {
     if !isOfConnections, nodes.contains(node) { return true }
     return run.capture.flows.contains { flow in
@@ -78,7 +94,7 @@ struct Impact {
     }
   }
 
-  /// All faults of a run, in the order in which they struck or else began.
+  /// All faults of a run with their hits, ordered by when each first took effect, or else began.
   static func all(in run: CapturedRun, of faults: StoryFaults) -> [Impact] {
     let beginnings: [TraceEvent] = run.events.filter { $0.kind == .faultBegins && $0.entry != nil }
     var all: [Impact] = zip(faults.members, beginnings).map {
@@ -86,31 +102,33 @@ struct Impact {
     }
     let ofFlows = run.capture.flows.flatMap { flow in flow.history.strikes.map { (flow, $0) } }
     for (flow, strike) in ofFlows.sorted(by: { $0.1.moment < $1.1.moment }) {
-      let since: Instant = .start + Nanoseconds(max(0, strike.moment.time - strike.age) + 1_000)
-      let places: [Int] = all.indices.reversed().filter {
+      let since: Instant =
+        .start + Nanoseconds(max(0, strike.moment.time - strike.age)) + Self.timingTolerance
+      let indices: [Int] = all.indices.reversed().filter {
         all[$0].member.begins <= since
           && all[$0].accounts(
             for: strike.effect, at: strike.moment, on: [flow.key.client, flow.key.server])
       }
-      guard let place = places.first(where: { all[$0].hits.isEmpty }) ?? places.first else {
+      guard let index = indices.first(where: { all[$0].hits.isEmpty }) ?? indices.first else {
         continue
       }
-      all[place].hits.append((strike.moment, flow.number, strike.text))
+      all[index].hits.append((strike.moment, flow.number, strike.text))
     }
     for strike in run.capture.strikes {
-      let places: [Int] = all.indices.filter {
+      let indices: [Int] = all.indices.filter {
         !all[$0].isOfConnections
           && all[$0].accounts(for: strike.effect, at: strike.moment, on: [strike.node])
       }
-      guard let place = places.first(where: { all[$0].hits.isEmpty }) ?? places.last else {
+      guard let index = indices.first(where: { all[$0].hits.isEmpty }) ?? indices.last else {
         continue
       }
-      all[place].hits.append((strike.moment, nil, strike.text))
+      all[index].hits.append((strike.moment, nil, strike.text))
     }
-    for place in all.indices { all[place].settle(in: run) }
+    for index in all.indices { all[index].settle(in: run) }
     return all.sorted { ($0.moment, $0.entry) < ($1.moment, $1.entry) }
   }
 
+  /// Whether this fault can have caused an effect that was recorded at a moment on one of some nodes.
   private func accounts(for effect: String?, at moment: Moment, on ends: [Int]) -> Bool {
     guard kind.evidence == effect, member.begins <= moment.instant else { return false }
     // A moved name is resolved elsewhere and later, and datagrams are lost where they arrive.
@@ -120,6 +138,7 @@ struct Impact {
         && (kind == .datagramLoss || ends.contains(where: nodes.contains))
   }
 
+  /// Decides whether the fault has struck, once all recorded effects have been assigned to faults.
   private mutating func settle(in run: CapturedRun) {
     if kind.isAimed { findAim(in: run) }
     if kind == .nameMove { hits = hits.map { (beginning, nil, $0.text) } }
@@ -136,6 +155,7 @@ struct Impact {
     }
   }
 
+  /// Finds where and when an aimed crash or pause struck, which only the events tell.
   private mutating func findAim(in run: CapturedRun) {
     for event in run.events where member.isActive(at: event.instant) && hits.isEmpty {
       if event.kind == .aimedCrash, kind == .aimedCrash {

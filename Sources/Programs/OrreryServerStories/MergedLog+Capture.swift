@@ -1,38 +1,60 @@
+package import Reporting
 import Determinism
-import Exploration
+package import Exploration
 import Histories
-import OrreryCapture
+package import OrreryCapture
 import ProtocolKit
 import Simulation
 
-/// The logs of all nodes of a run of real servers in one order, with its faults, leaders and operations.
-package struct MergedLog {
-  package struct Entry {
-    package enum Kind: String {
-      case log, error, fault, leader, operation
+extension MergedLog {
+  /// Merges what was captured of a run whose events were recorded.
+  package init(_ record: RunRecord, capture: RunCapture) {
+    let unread: [CapturedMessage] = capture.messages.filter {
+      $0.received == nil && $0.request != nil && $0.role != .handshake
     }
-
-    package let kind: Kind
-    /// Nanoseconds since the boot ended.
-    package let time: Int64
-    /// Nil for what happens to the world.
-    package let node: Int?
-    package let text: String
-    /// Of an operation: when and how it ended, and its requests with their replies.
-    package fileprivate(set) var end: (time: Int64, outcome: String)?
-    package fileprivate(set) var traffic: [String] = []
-    fileprivate let moment: Moment
-
-    /// Whether it has a value as a word of its own, and not as a part of a time or an address.
-    package func mentions(_ value: String) -> Bool {
-      ([text] + traffic).contains { ArraySlice($0.utf8).place(ofNumber: Array(value.utf8)) != nil }
-    }
+    self.init(
+      entries: LogMerger(of: CapturedRun(record, capture: capture)).entries.map(\.entry),
+      states: capture.states.map { ($0.node, capture.time(of: $0.moment), $0.state.rawValue) },
+      unreadReplies: unread.map { (capture.time(of: $0.sent), $0.sender, $0.recipient) },
+      downtimes: NodeDowntime.all(in: capture))
   }
+}
 
+extension MergedLog.Entry {
+  /// Whether the line or its traffic has a value as a word of its own, and not as part of a time or an address.
+  package func mentions(_ value: String) -> Bool {
+    ([text] + traffic).contains { ArraySlice($0.utf8).index(ofNumber: Array(value.utf8)) != nil }
+  }
+}
+
+extension NodeDowntime {
+  /// Every period in which a node of a captured run was down.
+  package static func all(in capture: RunCapture) -> [NodeDowntime] {
+    var all: [NodeDowntime] = []
+    for (node, moment, state) in capture.states {
+      if state == .down {
+        all.append(NodeDowntime(lane: node, from: moment.event))
+      } else if let last = all.lastIndex(where: { $0.lane == node }), all[last].to == nil {
+        all[last].to = moment.event
+      }
+    }
+    return all
+  }
+}
+
+/// Collects the entries of a merged log from a captured run, and sorts them by time.
+private struct LogMerger {
+  typealias Entry = MergedLog.Entry
+
+  /// An operation shows at most this many of its last requests, so that a loop of retries cannot flood the log.
   private static let mostRequests: Int = 40
+  /// How many characters of a message are quoted where the message is the entry itself, and so must fit a row.
+  private static let entryQuote: Int = 80
+  /// How many characters of a message are quoted in the traffic of an operation, which is shown only on request.
+  private static let trafficQuote: Int = 240
 
-  package private(set) var entries: [Entry] = []
-  let run: CapturedRun
+  private(set) var entries: [(moment: Moment, entry: Entry)] = []
+  private let run: CapturedRun
 
   init(of run: CapturedRun) {
     self.run = run
@@ -61,7 +83,7 @@ package struct MergedLog {
 
   private mutating func add(_ kind: Entry.Kind, at moment: Moment, on node: Int?, text: String) {
     entries.append(
-      Entry(kind: kind, time: run.capture.time(of: moment), node: node, text: text, moment: moment))
+      (moment, Entry(kind, time: run.capture.time(of: moment), node: node, text: text)))
   }
 
   private mutating func addOperations() {
@@ -74,7 +96,9 @@ package struct MergedLog {
     guard run.calls.isEmpty else { return }
     // A test program has no history, so each of its requests stands for an operation.
     for request in run.requests.joined() where !run.isServer(request.sender) {
-      add(.operation, at: request.sent, on: request.sender, text: request.exchange(to: 80))
+      add(
+        .operation, at: request.sent, on: request.sender,
+        text: request.exchange(to: Self.entryQuote))
       let end: Moment? = request.reply?.received
       finishOperation(at: end ?? request.sent, as: end == nil ? "info" : "ok", traffic: [request])
     }
@@ -84,9 +108,11 @@ package struct MergedLog {
     at end: Moment, as outcome: String, traffic: [CapturedMessage]
   ) {
     let more: Int = traffic.count - Self.mostRequests
-    entries[entries.count - 1].end = (run.capture.time(of: end), outcome)
-    entries[entries.count - 1].traffic =
+    entries[entries.count - 1].entry.end = (run.capture.time(of: end), outcome)
+    entries[entries.count - 1].entry.traffic =
       (more > 0 ? [StoryWords.count(more, noun: "earlier request")] : [])
-      + traffic.suffix(Self.mostRequests).map { "\($0.address) \($0.exchange(to: 240))" }
+      + traffic.suffix(Self.mostRequests).map {
+        "\($0.address) \($0.exchange(to: Self.trafficQuote))"
+      }
   }
 }

@@ -1,3 +1,4 @@
+import Reporting
 import Determinism
 import Exploration
 import OrreryCapture
@@ -7,39 +8,64 @@ import Terminal
 
 /// The steps about the failure itself: the last success, the failed requests, exits, and what is left waiting.
 extension ServerStory {
+  /// How many first words tell the kind of a request: its verb, and its key or path.
+  private static let kindWords: Int = 2
+  /// How many of the last requests of a hung operation or a failed test are shown.
+  private static let lastRequests: Int = 2
+  /// A program that exits within this time after a named fault is taken to have exited because of it.
+  private static let exitDelay: Nanoseconds = .seconds(5)
+  /// How many stuck connections of a node get a sentence of their own.
+  private static let mostStuckConnections: Int = 2
+  /// How many different system calls are listed for a node's waiting threads.
+  private static let mostWaitKinds: Int = 6
+  /// A request counts as a server's routine once it has been sent this often.
+  private static let fewestRoutineRequests: Int = 3
+  /// A routine request that was last sent up to this long before the trouble began was still in use then.
+  private static let routineInterval: Nanoseconds = .seconds(2)
+  /// A routine request counts as abandoned if it was not sent for this long before the run ended.
+  private static let abandonedAfter: Nanoseconds = .seconds(10)
+
   /// The failed request that the story is about: one of the deciding fault, or else the nearest to the failure.
-  var mainSetback: Setback? {
-    let (all, earlier): ([Setback], [Impact]) = (failure.setbacks, earlier)
-    let nearest: Setback? = failure.isSilence ? all.first : all.last
+  var mainFailedExchange: FailedExchange? {
+    let (all, earlier): ([FailedExchange], [Impact]) = (failure.failedExchanges, earlier)
+    let nearest: FailedExchange? = failure.isLiveness ? all.first : all.last
     let impact: Impact? = named.first?.impact
-    let own: Setback? = all.lazy.filter { impact?.moment.instant ?? .start <= $0.period.upperBound }
-      .prefix(32).first { impact != nil && $0.culprit(among: earlier)?.entry == impact?.entry }
-    return own ?? (calls.isEmpty && !(failure.isSilence && !named.isEmpty) ? nearest : nil)
+    let own: FailedExchange? = all.lazy.filter {
+      impact?.moment.instant ?? .start <= $0.period.upperBound
+    }
+    .prefix(Self.mostTracedExchanges).first {
+      impact != nil && $0.culprit(among: earlier)?.entry == impact?.entry
+    }
+    return own ?? (calls.isEmpty && !(failure.isLiveness && !named.isEmpty) ? nearest : nil)
   }
 
+  /// The main failed request, the last success, the operation that hangs, and the course of a failed test.
   var failureSteps: [Step] {
     var steps: [Step] = []
-    if let setback = mainSetback {
-      let alike: [Setback] = failure.setbacks.filter {
-        $0.shape == setback.shape && $0.request?.reply?.text == setback.request?.reply?.text
+    if let failedExchange = mainFailedExchange {
+      let alike: [FailedExchange] = failure.failedExchanges.filter {
+        $0.shape == failedExchange.shape
+          && $0.request?.reply?.text == failedExchange.request?.reply?.text
       }
-      let isSame: Bool = alike.allSatisfy { $0.request?.text == setback.request?.text }
+      let isSame: Bool = alike.allSatisfy { $0.request?.text == failedExchange.request?.text }
       let count: String = repeats(alike.map(\.moment), as: isSame ? "times" : "such requests")
-      steps.append((setback.moment, setback.words(to: Self.quote) + count))
+      steps.append((failedExchange.moment, failedExchange.words(to: QuoteLength.full) + count))
     }
     if let call = failure.lastSuccess, !calls.contains(where: { $0.id == call.id }) {
-      let deed: String =
+      let action: String =
         run.isServer(call.node) ? call.report : "\(NodeID(call.node)) completes \(call.request)"
-      steps.append((call.ends ?? call.begins, "\(deed), its last success before the failure"))
+      steps.append((call.ends ?? call.begins, "\(action), its last success before the failure"))
     }
     if let call = failure.hungCall {
       steps.append((call.begins, "\(NodeID(call.node)) invokes \(call.request), which hangs"))
-      steps += run.traffic(of: call).suffix(2).reversed().map { ($0.sent, words(for: $0)) }
+      steps += run.traffic(of: call).suffix(Self.lastRequests).reversed().map {
+        ($0.sent, words(for: $0))
+      }
     }
     return steps + testSteps + laterFailures
   }
 
-  /// The bounds of a failed test, and its last requests.
+  /// When a failed test began and ended, and its last requests.
   private var testSteps: [Step] {
     guard calls.isEmpty, let node = failure.nodes.first, !run.isServer(node),
       run.record.outcome.finding?.property == "test-passes"
@@ -49,7 +75,7 @@ extension ServerStory {
       failure.period.contains($0.sent.instant)
         && $0.sent.event != failure.test?.span?.upperBound.event
     }
-    let requests: [Step] = own.suffix(clue == nil ? 2 : 0).reversed().map {
+    let requests: [Step] = own.suffix(clue == nil ? Self.lastRequests : 0).reversed().map {
       ($0.sent, words(for: $0))
     }
     guard let test = failure.test, let span = test.span else { return requests }
@@ -64,7 +90,7 @@ extension ServerStory {
 
   /// How the operations of a client that was not served again ended, in one step.
   private var laterFailures: [Step] {
-    guard failure.isSilence, failure.hungCall == nil, let node = failure.nodes.first,
+    guard failure.isLiveness, failure.hungCall == nil, let node = failure.nodes.first,
       !run.isServer(node)
     else { return [] }
     let later: [CapturedRun.Call] = run.calls.filter {
@@ -84,35 +110,29 @@ extension ServerStory {
     ]
   }
 
-  /// A loop is one step.
+  /// A remark in parentheses that counts the repeats of a step, so that a loop takes one step; empty without repeats.
   func repeats(_ moments: [Moment], as noun: String = "times") -> String {
     guard moments.count > 1, let first = moments.min(), let last = moments.max() else { return "" }
     return " (\(moments.count) \(noun) from \(time(first)) to \(time(last)))"
   }
 
-  /// The programs that ended by themselves, each way once; the failing nodes come first.
+  /// The programs that exited, deadlocked or ran out of time, each message once; the failing nodes come first.
   var exitSteps: [Step] {
     let since: Moment = named.map(\.impact.moment).min() ?? span.lowerBound
     // A process that has hung may die of the request for its traceback.
     let end: Moment = failure.waits.map(\.survey.moment).reduce(end, min)
     var exits: [(node: Int, text: String, moments: [Moment])] = []
-    for event in run.events where !event.kind.isOfWorld && since <= event.end && event.start <= end
-    {
-      let head: String = "\(event.node) "
-      for remark in event.remarks
-      where !remark.subjects.contains(.destruction)
-        && ["exited", "died", "was killed", "has run out", "is in a deadlock"].contains(where: {
-          remark.text.hasPrefix(head + $0)
-        })
-      {
-        if let place = exits.firstIndex(where: { $0.text == remark.text }) {
-          exits[place].moments.append(event.end)
-        } else {
-          exits.append((event.node.denseIndex, remark.text, [event.end]))
-        }
+    for (node, moment, text) in run.capture.exits where moment.event > 0 {
+      let event: TraceEvent = run.events[moment.event - 1]
+      guard !event.kind.isOfWorld, since <= event.end, event.start <= end else { continue }
+      if let index = exits.firstIndex(where: { $0.text == text }) {
+        exits[index].moments.append(event.end)
+      } else {
+        exits.append((node, text, [event.end]))
       }
     }
-    let soon: Instant = named.map { $0.impact.period.upperBound + .seconds(5) }.max() ?? end.instant
+    let soon: Instant =
+      named.map { $0.impact.period.upperBound + Self.exitDelay }.max() ?? end.instant
     let (own, others) = (
       exits.filter {
         failure.nodes.contains($0.node) && (calls.isEmpty || $0.moments[0].instant <= soon)
@@ -122,48 +142,53 @@ extension ServerStory {
     return (own + others).map { ($0.moments[0], $0.text + repeats($0.moments)) }
   }
 
-  /// Where the threads of a stalled node wait, and what it has stopped sending.
+  /// Where the threads of a stuck node wait, and which request it has stopped sending.
   var waitSteps: [Step] {
     // A driver that answers with errors is only waiting for its next operation.
-    failure.waits.filter { !$0.stalls.isEmpty || laterFailures.isEmpty }.flatMap {
-      survey, stalls -> [Step] in
-      let connections: [Step] = stalls.prefix(2).map { (survey.moment, words(for: $0, in: survey)) }
+    failure.waits.filter { !$0.stuckConnections.isEmpty || laterFailures.isEmpty }.flatMap {
+      survey, stuckConnections -> [Step] in
+      let connections: [Step] = stuckConnections.prefix(Self.mostStuckConnections).map {
+        (survey.moment, words(for: $0, in: survey))
+      }
       let rest: [String] = survey.threads.filter { thread in
-        !stalls.prefix(2).contains { $0.flow.number == thread.flow }
+        !stuckConnections.prefix(Self.mostStuckConnections).contains {
+          $0.flow.number == thread.flow
+        }
       }
       .map { $0.call + ($0.hasTimeout ? "" : " without a timeout") }
       let kinds: [String] = rest.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
-      let counted: [String] = kinds.prefix(6).map { kind in
+      let counted: [String] = kinds.prefix(Self.mostWaitKinds).map { kind in
         let count: Int = rest.count { $0 == kind }
         return count == 1 ? kind : "\(kind) (\(count) threads)"
       }
       let whose: String = rest.count < survey.threads.count ? "the other threads" : "the threads"
       let threads: String = "\(whose) of \(NodeID(survey.node)) wait in \(Sentence.list(counted))"
       return connections + (rest.isEmpty ? [] : [(survey.moment, threads)])
-        + (stalls.isEmpty ? abandonedRequest(of: survey.node) : [])
+        + (stuckConnections.isEmpty ? abandonedRequest(of: survey.node) : [])
     }
   }
 
-  private func words(for stall: Failure.Stall, in survey: CapturedWaits) -> String {
-    let key: CapturedFlow.Key = stall.flow.key
+  /// A sentence about a stuck connection: who waits on it, since when, which fault dropped it, and when TCP gives up.
+  private func words(for stuck: Failure.StuckConnection, in survey: CapturedWaits) -> String {
+    let key: CapturedFlow.Key = stuck.flow.key
     let peer: String =
       key.client == survey.node
       ? "to \(NodeID(key.server)):\(key.ports[1])" : "from \(NodeID(key.client))"
-    let thread: CapturedWaits.Wait? = survey.threads.first { $0.flow == stall.flow.number }
+    let thread: CapturedWaits.Wait? = survey.threads.first { $0.flow == stuck.flow.number }
     let verb: String =
       thread.map { "still waits in \($0.call)\($0.hasTimeout ? "" : " without a timeout") on" }
       ?? "still has"
-    let request: String? = stall.setback?.request.map {
-      ", with no reply to \($0.quoted(to: 60)) since \(time($0.sent))"
+    let request: String? = stuck.failedExchange?.request.map {
+      ", with no reply to \($0.quoted(to: QuoteLength.inSentence)) since \(time($0.sent))"
     }
     let drop: Impact? = impacts.last {
-      $0.kind == .connectionDrop && $0.hit(on: stall.flow.number) != nil
+      $0.kind == .connectionDrop && $0.hit(on: stuck.flow.number) != nil
     }
     let fate: String? = drop.map {
       "; \(name(of: $0) ?? "a fault") dropped it silently at \(time($0.moment))"
     }
     let patience: String =
-      stall.patience.map {
+      stuck.patience.map {
         "TCP would give up on a silent peer in \(TimeScale.duration(UInt64($0)))"
       }
       ?? "TCP never gives up on it, since it has nothing to retransmit and no keep-alive"
@@ -177,14 +202,14 @@ extension ServerStory {
     var kinds: [String: (count: Int, last: CapturedMessage)] = [:]
     for request in run.requests[node] where request.role == .ordinary {
       let verb: String = Highlights.template(
-        of: request.text.split(separator: " ").prefix(2).joined(separator: " "))
+        of: request.text.split(separator: " ").prefix(Self.kindWords).joined(separator: " "))
       kinds[verb] = ((kinds[verb]?.count ?? 0) + 1, request)
     }
     let start: Instant = min(
       failure.period.lowerBound, named.first?.impact.moment.instant ?? end.instant)
     let given = kinds.values.filter {
-      $0.count > 2 && start <= $0.last.sent.instant + .seconds(2)
-        && $0.last.sent.instant + .seconds(10) < run.end.instant
+      $0.count >= Self.fewestRoutineRequests && start <= $0.last.sent.instant + Self.routineInterval
+        && $0.last.sent.instant + Self.abandonedAfter < run.end.instant
     }
     guard let (count, last) = given.max(by: { ($0.count, $0.last.sent) < ($1.count, $1.last.sent) })
     else { return [] }
@@ -197,7 +222,7 @@ extension ServerStory {
   }
 }
 
-extension Setback {
-  /// The same for the tries of one request.
-  fileprivate var shape: String { Highlights.template(of: words(to: 40)) }
+extension FailedExchange {
+  /// A key that the attempts of one request share.
+  fileprivate var shape: String { Highlights.template(of: words(to: QuoteLength.brief)) }
 }

@@ -1,3 +1,4 @@
+import Reporting
 import Determinism
 import Exploration
 import OrreryCapture
@@ -6,6 +7,16 @@ import Simulation
 
 /// Which faults a story names, what they struck, and how sure it is of them.
 extension ServerStory {
+  /// A request that was sent at most this long before a fault is shown as what the fault interrupted.
+  private static let interruptedWithin: Nanoseconds = .seconds(1)
+  /// A fault that follows an event of its node this closely was triggered by that event, as by a failpoint.
+  private static let failpointWithin: Nanoseconds = .microseconds(1)
+  /// How many events before a fault are searched for the failpoint that triggered it.
+  private static let failpointEvents: Int = 2
+  /// How many direct consequences of the deciding fault are shown: its client's next requests, or the ends of
+  /// processes.
+  private static let mostConsequences: Int = 2
+  /// How many faults a story names, unless reruns blame more; the others are only counted.
   private static let mostNamed: Int = 3
 
   /// Names the faults that an ablation or some reruns blame, and the suspects that those have not cleared.
@@ -21,8 +32,10 @@ extension ServerStory {
       return !blamed.contains(entry) && check?.clears(entry) != true
         && ablation?.untried.contains(.fault(entry)) != false
     }
+    // The ablation of real servers is exact, so every fault that it blames is needed.
+    let isNeeded: Bool = check?.isNeeded ?? true
     named = impacts.reversed().filter { blamed.contains($0.entry) }
-      .map { Suspect(impact: $0, reason: "") }
+      .map { Suspect(impact: $0, reason: "reruns blame it", isNeeded: isNeeded) }
     if named.isEmpty {
       named = open.filter { check?.admits($0.impact.entry) != false }.prefix(1).map(\.self)
     }
@@ -41,6 +54,7 @@ extension ServerStory {
       impacts.map(\.entry).filter { entry in named.contains { $0.impact.entry == entry } })
   }
 
+  /// Searches for the deciding fault by reruns, trying the suspects first.
   private func check(_ suspects: [Suspect], by rerun: FaultCheck.Rerun) -> FaultCheck {
     let begun: [Int] = impacts.map(\.entry)
     let all: [Int] = begun + run.record.plan.entries.indices.filter { !begun.contains($0) }
@@ -55,14 +69,19 @@ extension ServerStory {
     return check
   }
 
-  /// A violation without an instant may rest on anything in the run, such as a later read.
+  /// The last moment at which a fault can have contributed to the violation.
+  ///
+  /// A violation that has no instant of its own may rest on anything in the run, such as a later read.
   private var lastDecisiveMoment: Moment {
     run.record.evidence?.instant == nil && failure.test?.span == nil ? run.end : end
   }
 
+  /// The name of a fault in the story, such as `F1`; nil if the story does not name it.
   func name(of impact: Impact) -> String? { faults.name(ofEntry: impact.entry) }
 
-  /// `isAblated` leaves the verdict on each fault to the table of the ablation.
+  /// The story's verdict about its faults; nil if the run has none.
+  ///
+  /// With `isAblated` the text only counts the omitted faults, since the table of the ablation has the verdicts.
   func cause(isAblated: Bool) -> Story.Cause? {
     guard !impacts.isEmpty else { return nil }
     let others: [Impact] = impacts.filter { name(of: $0) == nil }
@@ -75,12 +94,12 @@ extension ServerStory {
     let rest: [String] = counts.isEmpty ? [] : ["Not shown: \(Sentence.list(counts))."]
     return Story.Cause(
       fault: named.first.flatMap { name(of: $0.impact) },
-      is_needed: check?.deciding != nil && check?.substitute == nil
-        || isAblated && named.first?.reason == "",
+      is_needed: named.first?.isNeeded == true,
       reruns: check?.runs ?? 0,
       text: ((isAblated ? [] : verdict) + rest).joined(separator: " "))
   }
 
+  /// The sentences that say whether each named fault is needed, enough or only suspected.
   private var verdict: [String] {
     let title = { (impact: Impact) -> String in
       "\(name(of: impact) ?? ""), the \(impact.kind) at \(time(impact.moment)),"
@@ -117,18 +136,17 @@ extension ServerStory {
     return ["\(head): \(proof)."] + alone + others
   }
 
-  /// Each named fault, with what it struck first.
+  /// A step for the beginning of each named fault, and for what it struck or destroyed.
   var faultSteps: [Step] {
     named.map(\.impact).flatMap { impact -> [Step] in
       let (name, fault): (String, Fault) = (name(of: impact) ?? "", impact.member.fault)
-      let hit: Impact.Hit? = telling(hitOf: impact)
+      let hit: Impact.Hit? = shownHit(of: impact)
       let count: String = impact.hits.count > 1 ? " (one of \(impact.hits.count) hits)" : ""
       if impact.isOfInstant, impact.kind != .nameMove, let hit, let text = hit.text {
         return [(hit.moment, "\(name), \(impact.kind): \(text)\(count)")]
       }
       let sentence: String = fault.sentence(named: name)
-      let kind: String =
-        fault.kind == .cut && !sentence.contains("partition") ? " (a partition)" : ""
+      let kind: String = isOneWayCut(fault) ? " (a partition)" : ""
       let length: Int64 = (impact.member.ends - impact.member.begins).count
       let lasts: Bool = length > 0 && !fault.kind.isPermanent && !impact.isOfInstant
       let head: String =
@@ -143,54 +161,69 @@ extension ServerStory {
     }
   }
 
-  /// Of many hits, one on a connection that the story is about.
-  func telling(hitOf impact: Impact) -> Impact.Hit? {
+  /// Whether a fault cuts links in one direction only; its own sentence then does not call it a partition.
+  private func isOneWayCut(_ fault: Fault) -> Bool {
+    let nodes: [NodeID] = (0..<run.record.world.cluster.nodeCount).map { NodeID($0) }
+    return fault.kind == .cut
+      && nodes.contains { one in
+        nodes.contains { fault.obstructs(from: one, to: $0) && !fault.obstructs(from: $0, to: one) }
+      }
+  }
+
+  /// The hit of a fault that the story shows: one on a connection that the story is about, or else the first.
+  func shownHit(of impact: Impact) -> Impact.Hit? {
     let messages: [CapturedMessage] =
       calls.flatMap(run.traffic) + (clue?.requests ?? []) + (trail?.messages ?? [])
-    let flows: [Int] = messages.map(\.flow) + failure.setbacks.suffix(1).map(\.flow.number)
+    let flows: [Int] = messages.map(\.flow) + failure.failedExchanges.suffix(1).map(\.flow.number)
     return impact.hits.first { $0.flow.map(flows.contains) == true } ?? impact.hits.first
   }
 
   /// What the deciding fault interrupted, how its processes ended, and what its client did next.
   var contextSteps: [Step] {
     guard let impact = named.first?.impact else { return [] }
-    let (moment, soon): (Moment, Int64) = (impact.moment, 1_000_000_000)
-    if let hit = telling(hitOf: impact), let flow = hit.flow {
+    let moment: Moment = impact.moment
+    if let hit = shownHit(of: impact), let flow = hit.flow {
       let client: Int = run.capture.flows[flow].key.client
-      return run.requests[client].filter { hit.moment < $0.sent && $0.sent <= end }.prefix(2)
-        .map { ($0.sent, words(for: $0)) }
+      return run.requests[client].filter { hit.moment < $0.sent && $0.sent <= end }.prefix(
+        Self.mostConsequences
+      )
+      .map { ($0.sent, words(for: $0)) }
     }
     guard !impact.isOfClock else { return [] }
     let last: CapturedMessage? = run.capture.messages.last {
-      $0.sent < moment && moment.time - $0.sent.time < soon && $0.role != .handshake && $0.isRequest
+      $0.sent < moment && moment.elapsed(since: $0.sent) < Self.interruptedWithin
+        && $0.role != .handshake && $0.isRequest
         && (impact.nodes.contains($0.sender) || impact.nodes.contains($0.recipient))
     }
     let next: Moment =
       impacts.first { $0.hasStruck && moment < $0.moment && $0.stops && $0.nodes == impact.nodes }?
       .moment ?? end
-    let told: Set<String> = Set(impacts.flatMap { $0.hits.compactMap(\.text) })
-    let sequels: [Step] = run.events.dropFirst(moment.event - 1).prefix { $0.start < next }
+    // Hits have steps of their own, and a fault that found no victim has no consequences.
+    let omitted: Set<String> = Set(
+      impacts.flatMap { $0.hits.compactMap(\.text) } + run.capture.misses)
+    let followUps: [Step] = run.events.dropFirst(moment.event - 1).prefix { $0.start < next }
       .filter {
         impact.stops || impact.kind == .command ? impact.nodes.contains($0.node.denseIndex) : false
       }
       .flatMap { event in
         event.remarks.filter {
           $0.subjects.contains(.destruction) && !$0.subjects.contains(.unsyncedFiles)
-            && !told.contains($0.text) && !$0.text.contains(" had no ")
+            && !omitted.contains($0.text)
         }.map { (event.end, $0.text) }
       }
     // A failpoint tells what the program was doing.
-    let deed: [Step] = run.events.prefix(moment.event - 1).suffix(2)
+    let action: [Step] = run.events.prefix(moment.event - 1).suffix(Self.failpointEvents)
       .filter {
         impact.nodes.contains($0.node.denseIndex) && !$0.kind.isOfWorld
-          && moment.time - $0.end.time < 1_000
+          && moment.elapsed(since: $0.end) < Self.failpointWithin
       }
       .flatMap { event in
         event.remarks.filter { !$0.subjects.contains(.destruction) }.suffix(1).map {
           (event.end, $0.text)
         }
       }
-    return sequels.prefix(2) + deed.suffix(1) + (last.map { [($0.sent, words(for: $0))] } ?? [])
+    return followUps.prefix(Self.mostConsequences) + action.suffix(1)
+      + (last.map { [($0.sent, words(for: $0))] } ?? [])
       + retrySteps(after: impact)
   }
 

@@ -1,11 +1,15 @@
+import Reporting
 import OrreryCapture
 import ProtocolKit
 
-/// What became of the files that a server names when it gives up.
+/// The steps about a lost write to a file that a failing server names in its last errors.
 extension ServerStory {
-  /// The last write to such a file that a power loss or a failed sync took.
+  /// How many of the last logged errors are searched for words about files; a fatal error is often not the last.
+  static let lastErrors: Int = 8
+
+  /// The last write that a power loss or a failed sync undid, among the files that the server's last errors name.
   var lostWrite: (node: Int, write: CapturedDisk.Write, loss: Moment)? {
-    guard calls.isEmpty, !failure.isSilence, let node = failure.nodes.first, run.isServer(node)
+    guard calls.isEmpty, !failure.isLiveness, let node = failure.nodes.first, run.isServer(node)
     else { return nil }
     let start: Moment =
       run.capture.states.last { $0.node == node && $0.state == .starting && $0.moment <= end }?
@@ -15,7 +19,9 @@ extension ServerStory {
       run.capture.lines.filter {
         $0.node == node && start <= $0.moment && ($0.isError || $0.isComplaint)
       }
-      .suffix(8).flatMap { $0.text.split { !$0.isLetter && !$0.isNumber && !"._-".contains($0) } })
+      .suffix(Self.lastErrors).flatMap {
+        $0.text.split { !$0.isLetter && !$0.isNumber && !"._-".contains($0) }
+      })
     for write in run.capture.disk(of: node).writes.reversed() {
       guard case .lost(let loss) = write.fate, let name = write.file.name.split(separator: "/").last
       else { continue }
@@ -24,12 +30,13 @@ extension ServerStory {
     return nil
   }
 
+  /// A step for the lost write, and one for its loss.
   var fileSteps: [Step] {
     guard let (node, write, loss) = lostWrite else { return [] }
     let size: String = StoryWords.count(write.bytes.count, noun: "byte")
-    let place: String = "\(write.file.name) at offset \(write.offset)"
+    let location: String = "\(write.file.name) at offset \(write.offset)"
     return [
-      (write.moment, "\(NodeID(node)) writes \(size) to \(place) (never synced)"),
+      (write.moment, "\(NodeID(node)) writes \(size) to \(location) (never synced)"),
       (loss, "\(NodeID(node)) loses all or part of that write"),
     ]
   }

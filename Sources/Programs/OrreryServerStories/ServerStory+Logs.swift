@@ -1,3 +1,4 @@
+import Reporting
 import Determinism
 import Exploration
 import OrreryCapture
@@ -6,10 +7,18 @@ import Terminal
 
 /// The log lines that have a part in a story.
 extension ServerStory {
+  /// How many distinct errors are offered as steps.
+  private static let mostErrors: Int = 5
+  /// How many last lines of a failing server are shown if it logged no error.
+  private static let lastLines: Int = 2
+
   private typealias Line = RunCapture.Line
 
-  /// What servers say when they discard data, change their role, or recover; one line of each group is enough.
-  private static let turns: [[String]] = [
+  /// How many characters of a log line are quoted, searched and compared; the message comes first, and details follow.
+  fileprivate static let lineLength: Int = 200
+
+  /// Phrases that servers log when they discard data, change their role or recover, grouped by their meaning.
+  private static let turningPointPhrases: [[String]] = [
     ["flushing old", "discarded", "rewind", "diverg"],
     ["rolled back", "rolling back", "starting rollback"],
     ["corrupt", "truncat"], ["switch-master"],
@@ -17,16 +26,18 @@ extension ServerStory {
     ["replicaof", "demot", "stepping down", "stepped down"], ["lease expired", "expiring session"],
     ["recovered", "redo done", "loaded from", "crash recovery"],
   ]
-  /// How long after a fault, or before a failure, a line is taken to be about it.
+  /// A line that is logged within this time after a fault, or before a failure, is taken to be about it.
   private static let reach: Nanoseconds = .seconds(15)
 
+  /// The step that quotes a log line.
   private func step(_ line: Line, ending: String = "") -> Step {
     (
       line.moment,
-      "\(NodeID(line.node)) logs: \(TextLayout.truncated(line.message, to: 200))\(ending)"
+      "\(NodeID(line.node)) logs: \(TextLayout.truncated(line.message, to: Self.lineLength))\(ending)"
     )
   }
 
+  /// The log lines within the story's span, without the frames of stack traces.
   private var lines: [Line] {
     let span: ClosedRange<Moment> = span
     return run.capture.lines.filter {
@@ -34,21 +45,25 @@ extension ServerStory {
     }
   }
 
-  /// The last lines about the datum, or the first about what a test's assertion names.
+  /// The servers' log lines about the datum, the last first; without a datum, those about what a test's assertion
+  /// names.
   var datumLogSteps: [Step] {
     guard let datum = trail?.datum else {
-      return lines.filter { run.isServer($0.node) && clue?.isIn($0.text) == true }.map { step($0) }
+      return lines.filter { run.isServer($0.node) && clue?.name.isIn($0.text) == true }.map {
+        step($0)
+      }
     }
     return lines.reversed().filter {
       run.isServer($0.node)
-        && (!datum.isFaint && datum.place(in: ArraySlice($0.text.utf8)) != nil
-          || TestClue.names(datum.name, in: $0.text))
+        && (!datum.hasOnlyDigits && datum.index(in: ArraySlice($0.text.utf8)) != nil
+          || datum.mention.isIn($0.text))
     }.map { step($0) }
   }
 
-  /// Of each group the first line after the deciding fault at the datum's server, or else at any.
-  var turnSteps: [Step] {
-    guard let start = named.map(\.impact.moment).min(), !failure.isSilence else { return [] }
+  /// For each group of `turningPointPhrases`, the first matching line after the named faults, preferably from the
+  /// datum's server.
+  var turningPointSteps: [Step] {
+    guard let start = named.map(\.impact.moment).min(), !failure.isLiveness else { return [] }
     let last: Moment = named.map(\.impact.moment).max() ?? start
     // A later restart has a recovery of its own.
     let stops: [Impact] = earlier.filter { $0.stops && last < $0.moment }
@@ -56,8 +71,10 @@ extension ServerStory {
       run.isServer(line.node) && start <= line.moment
         && !stops.contains { $0.nodes.contains(line.node) && $0.moment < line.moment }
     }
-    let texts: [ArraySlice<UInt8>] = lines.map { ArraySlice($0.text.prefix(200).lowercased().utf8) }
-    return Self.turns.compactMap { group in
+    let texts: [ArraySlice<UInt8>] = lines.map {
+      ArraySlice($0.text.prefix(Self.lineLength).lowercased().utf8)
+    }
+    return Self.turningPointPhrases.compactMap { group in
       let words: [[UInt8]] = group.map { Array($0.utf8) }
       let all: [Line] = zip(lines, texts)
         .filter { _, text in words.contains { text.place(of: $0) != nil } }.map(\.0)
@@ -65,9 +82,9 @@ extension ServerStory {
     }
   }
 
-  /// Each distinct error once: what followed the deciding fault and what led up to the failure, in turns.
+  /// The distinct logged errors, taken alternately from those after the deciding fault and those before the failure.
   ///
-  /// A complaint counts where there is no error, unless the boot has it too.
+  /// Warnings count too, unless the same warning was logged during the boot.
   var errorSteps: [Step] {
     let routine: Set<String> = Set(
       run.capture.lines.filter { $0.moment.event == 0 && $0.isComplaint }.map(\.shape))
@@ -78,26 +95,28 @@ extension ServerStory {
     }
     let (first, last): ([Line], [Line]) = (errors(afterFaultIn: all), errors(beforeFailureIn: all))
     let (one, other): ([Line], [Line]) =
-      failure.isSilence || !calls.isEmpty ? (first, last) : (last, first)
+      failure.isLiveness || !calls.isEmpty ? (first, last) : (last, first)
     var known: Set<String> = []
     let chosen: [Line] = (0..<max(one.count, other.count))
       .flatMap { one.dropFirst($0).prefix(1) + other.dropFirst($0).prefix(1) }
       .filter { known.insert($0.shape).inserted }
-    guard !chosen.isEmpty || !calls.isEmpty || failure.isSilence else {
-      return lines.filter { failure.nodes.contains($0.node) && run.isServer($0.node) }.suffix(2).map
-      { step($0) }
+    guard !chosen.isEmpty || !calls.isEmpty || failure.isLiveness else {
+      return lines.filter { failure.nodes.contains($0.node) && run.isServer($0.node) }.suffix(
+        Self.lastLines
+      ).map { step($0) }
     }
     let (since, shapes): (Moment, [String]) = (span.lowerBound, all.map(\.shape))
-    return chosen.prefix(5).map { line in
+    return chosen.prefix(Self.mostErrors).map { line in
       let shape: String = line.shape
       let alike: [Line] = zip(all, shapes).filter { $1 == shape && since <= $0.moment }.map(\.0)
       return step(line, ending: repeats(alike.map(\.moment)))
     }
   }
 
+  /// The distinct errors that the failing and the struck nodes logged soon after the deciding fault.
   private func errors(afterFaultIn all: [Line]) -> [Line] {
     guard let impact = named.first?.impact else { return [] }
-    let flow: CapturedFlow? = telling(hitOf: impact)?.flow.map { run.capture.flows[$0] }
+    let flow: CapturedFlow? = shownHit(of: impact)?.flow.map { run.capture.flows[$0] }
     let nodes: [Int] =
       failure.nodes + (flow.map { [$0.key.client, $0.key.server] } ?? impact.nodes)
     // What follows another fault at the same nodes may be about that one.
@@ -113,25 +132,27 @@ extension ServerStory {
       })
   }
 
-  /// Those of the failing nodes and of the servers; a lost datum has no time at which it failed.
+  /// The distinct errors that the failing nodes and the servers logged before the failure, the last first.
+  ///
+  /// There are none for a lost datum, since it is not known when it was lost.
   private func errors(beforeFailureIn all: [Line]) -> [Line] {
-    guard trail == nil || failure.isSilence else { return [] }
-    let isOwnOnly: Bool = failure.isSilence || failure.nodes.contains(where: run.isServer)
+    guard trail == nil || failure.isLiveness else { return [] }
+    let isOwnOnly: Bool = failure.isLiveness || failure.nodes.contains(where: run.isServer)
     // What a server survived before the named faults says little about its end.
     let fault: Instant? =
-      isOwnOnly && !failure.isSilence ? named.map(\.impact.moment.instant).min() : nil
+      isOwnOnly && !failure.isLiveness ? named.map(\.impact.moment.instant).min() : nil
     let start: Instant = fault ?? failure.period.lowerBound
     return distinct(
       all.reversed().filter {
         failure.nodes.contains($0.node)
           ? start <= $0.moment.instant
-            && (failure.isSilence || end.instant <= $0.moment.instant + Self.reach)
+            && (failure.isLiveness || end.instant <= $0.moment.instant + Self.reach)
           : !isOwnOnly && run.isServer($0.node) && start <= $0.moment.instant
             && ($0.isError || end.instant <= $0.moment.instant + Self.reach)
       })
   }
 
-  /// Errors come before complaints, and of each the failing nodes' own come first.
+  /// Each distinct line once, with errors before warnings, and within both the failing nodes' lines first.
   private func distinct(_ lines: [Line]) -> [Line] {
     var known: Set<String> = []
     let rank = { (line: Line) -> Int in
@@ -142,13 +163,18 @@ extension ServerStory {
 }
 
 extension RunCapture.Line {
-  /// The same for the repeats of one error on one node.
-  fileprivate var shape: String { "\(node) \(Highlights.template(of: String(text.prefix(200))))" }
+  /// How far into a line its timestamp is looked for; a later time of day is part of the message.
+  private static let timestampReach: Int = 80
 
-  /// Its text after the time of day, since a step has a time of its own.
+  /// A key that the repeats of one error on one node share.
+  fileprivate var shape: String {
+    "\(node) \(Highlights.template(of: String(text.prefix(ServerStory.lineLength))))"
+  }
+
+  /// The line without its leading timestamp, since a step has a time of its own.
   fileprivate var message: String {
     guard
-      let stamp = text.prefix(80).firstMatch(
+      let stamp = text.prefix(Self.timestampReach).firstMatch(
         of: #/\d\d?:\d\d:\d\d\S*( UTC| \+0000\]?)?( \[\d+\])? /#)
     else { return text }
     return (text.hasPrefix("[") && !stamp.0.contains("]") ? "[" : "")

@@ -1,3 +1,4 @@
+import Reporting
 import Checking
 import Determinism
 import Exploration
@@ -6,9 +7,14 @@ import OrreryCapture
 import ProtocolKit
 import Simulation
 
-/// The way of a datum in words.
+/// The steps about the messages and disk writes that carried a datum.
 extension ServerStory {
-  /// Where the way breaks comes first.
+  /// A message that is read more than this long after it was sent has that delay stated; a healthy link is faster.
+  private static let lateRead: Nanoseconds = .milliseconds(50)
+  /// How many of the unread messages, of the last messages and of the first messages are ranked before the others.
+  private static let preferredMessages: Int = 2
+
+  /// The steps of a datum's trail, the most telling first: lost writes and unread messages come before the rest.
   func steps(of trail: DatumTrail) -> [Step] {
     let arrival: Step = (
       trail.service.lowerBound, "\(NodeID(trail.server)) receives \(trail.datum.name)"
@@ -16,11 +22,15 @@ extension ServerStory {
     let messages: [Step] = trail.messages.map { ($0.sent, words(for: $0, on: trail)) }
     let unread: [Step] = zip(trail.messages, messages).filter { $0.0.received == nil }.map(\.1)
     let writes: [[Step]] = trail.writes.map { steps(of: $0, on: trail) }
-    let breaks: [Step] = writes.filter { $0.count > 1 }.flatMap(\.self) + unread.prefix(2)
-    let known: [Step] = trail.isByTime.network ? [] : messages.suffix(2) + messages.prefix(2)
+    let breaks: [Step] =
+      writes.filter { $0.count > 1 }.flatMap(\.self) + unread.prefix(Self.preferredMessages)
+    let known: [Step] =
+      trail.isByTime.network
+      ? [] : messages.suffix(Self.preferredMessages) + messages.prefix(Self.preferredMessages)
     var told: Set<String> = []
     let groups: [[Step]] = [
-      breaks, silence(on: trail), known, writes.first ?? [], [arrival], powerLosses(on: trail),
+      breaks, unwrittenAcknowledgement(on: trail), known, writes.first ?? [], [arrival],
+      powerLosses(on: trail),
       messages,
     ]
     return (groups + writes).joined().filter {
@@ -28,14 +38,17 @@ extension ServerStory {
     }
   }
 
+  /// A clause about one message of the trail, which says if it was read late or never.
   private func words(for message: CapturedMessage, on trail: DatumTrail) -> String {
-    let (sender, quoted): (NodeID, String) = (NodeID(message.sender), message.quoted(to: 60))
+    let (sender, quoted): (NodeID, String) = (
+      NodeID(message.sender), message.quoted(to: QuoteLength.inSentence)
+    )
     let head: String
     if trail.isByTime.network {
       head = "\(sender) then sends \(message.address) \(quoted)"
     } else if let request = message.request {
       head =
-        "\(sender) answers \(request.quoted(to: 40)) of \(message.address) with \(trail.datum.name)"
+        "\(sender) answers \(request.quoted(to: QuoteLength.brief)) of \(message.address) with \(trail.datum.name)"
     } else {
       head = "\(sender) sends \(message.address) \(quoted) (\(trail.datum.name))"
     }
@@ -46,17 +59,18 @@ extension ServerStory {
     guard let received = message.received else {
       return "\(head), which \(recipient) never reads\(reason)"
     }
-    guard received.time - message.sent.time > 50_000_000 || span.upperBound < received else {
+    guard received.elapsed(since: message.sent) > Self.lateRead || span.upperBound < received else {
       return head
     }
     return "\(head), which \(recipient) reads only at \(time(received))\(reason)"
   }
 
+  /// A step for one write of the trail, and a second one if a fault, a truncation or a removal later destroyed it.
   private func steps(of copy: DatumTrail.Write, on trail: DatumTrail) -> [Step] {
     let (node, write): (NodeID, CapturedDisk.Write) = (NodeID(copy.node), copy.write)
     let what: String =
       trail.isByTime.disk ? StoryWords.count(write.bytes.count, noun: "byte") : trail.datum.name
-    let place: String = "\(write.file.name) at offset \(copy.offset)"
+    let location: String = "\(write.file.name) at offset \(copy.offset)"
     var (fate, steps): (String, [Step]) = ("never synced", [])
     switch write.fate {
     case .synced(let moment): fate = "synced at \(time(moment))"
@@ -83,25 +97,25 @@ extension ServerStory {
     if trail.isByTime.disk, !trail.service.contains(write.moment) {
       fate += "; this need not hold \(trail.datum.name)"
     }
-    return [(write.moment, "\(node) writes \(what) to \(place) (\(fate))")]
+    return [(write.moment, "\(node) writes \(what) to \(location) (\(fate))")]
       + steps.filter { span.contains($0.moment) }
   }
 
-  /// What the next power loss takes from the files of the trail.
+  /// The changes to the files of the trail that the next power loss undid.
   private func powerLosses(on trail: DatumTrail) -> [Step] {
     trail.writes.flatMap { node, write, _ -> [Step] in
       let loss = run.capture.disk(of: node).powerLosses.first { write.moment < $0.moment }
       guard let (moment, items) = loss, span.contains(moment) else { return [] }
-      return items.filter { "\($0) ".contains(" \(write.file.name) ") }.map { item in
+      return items.filter { $0.files.contains(write.file.name) }.map { item in
         let ofName: String =
-          "That undoes \(item) on \(NodeID(node)), since its directory was not synced"
-        return (moment, item.hasPrefix("the ") ? ofName : "In all, \(NodeID(node)) loses \(item)")
+          "That undoes \(item.text) on \(NodeID(node)), since its directory was not synced"
+        return (moment, item.isOfMetadata ? ofName : "In all, \(NodeID(node)) loses \(item.text)")
       }
     }
   }
 
-  /// That the server acknowledged without a write, and that it then lost its memory.
-  private func silence(on trail: DatumTrail) -> [Step] {
+  /// Steps which say that the server acknowledged the datum without writing to its disk, and then lost its memory.
+  private func unwrittenAcknowledgement(on trail: DatumTrail) -> [Step] {
     let disk: CapturedDisk = run.capture.disk(of: trail.server)
     guard trail.datum.call.hasSucceeded, !trail.service.isPoint, !disk.hasMappings,
       !run.isAboutDuplicate, trail.serverEnd != nil,
@@ -118,14 +132,14 @@ extension ServerStory {
     return [reply, (end, "\(node) loses what it has only in memory\(last ?? "")")]
   }
 
-  /// What a reader needs to weigh the steps, in sentences.
+  /// Sentences that help to weigh the steps: which of them are guesses, and what the capture lacks.
   var remarks: [String] {
     if let overflow = run.capture.overflow, overflow < span.upperBound {
       return [
         "Traffic and writes after \(time(overflow)) are missing here, since they exceed 256 MiB."
       ]
     }
-    guard let trail, !failure.isSilence else { return [] }
+    guard let trail, !failure.isLiveness else { return [] }
     let guesses: [String] =
       (trail.isByTime.network && !trail.messages.isEmpty ? ["messages between servers"] : [])
       + (trail.isByTime.disk && trail.busiestFile != nil ? ["disk writes"] : [])
@@ -140,7 +154,7 @@ extension ServerStory {
     }
   }
 
-  /// Why the server that answered the last operation may not have had the datum.
+  /// A clause that says why the server which answered the last operation may not have had the datum.
   private func reader(on trail: DatumTrail) -> String? {
     let culprit: CapturedRun.Call? = run.record.evidence?.explanation.map {
       run.calls[$0.operation.position]

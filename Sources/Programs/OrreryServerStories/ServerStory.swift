@@ -1,3 +1,4 @@
+import Reporting
 import Checking
 import Determinism
 import Exploration
@@ -7,32 +8,51 @@ import ProtocolKit
 import Simulation
 import Terminal
 
-/// The steps of a story about real servers.
+/// The analysis behind a story of real servers, from which its steps, its cause and its mechanism are made.
 ///
-/// It begins at the failure, and follows that back through connections, processes and files to the faults whose
-/// effects it met. Of all that bears on those, it keeps a few steps of each kind.
+/// It begins at the failure, and follows that back through connections, processes and files to the faults that affected
+/// them.
 struct ServerStory {
+  /// A leader that is reported within this time of the start was elected during the boot.
+  private static let firstInstant: Nanoseconds = .microseconds(1)
+  /// How many changes of leader before the deciding fault are told.
+  private static let earlierLeaderChanges: Int = 2
+  /// How many of the last requests of a pipeline are quoted; they usually commit or acknowledge it.
+  private static let pipelineEnd: Int = 2
+
+  /// Something that happened at a moment, as a clause without a full stop.
   typealias Step = (moment: Moment, text: String)
 
-  /// How much of a message is quoted.
-  static let quote: Int = 90
+  /// How many failed exchanges are traced back to faults.
+  ///
+  /// Each takes a pass over all faults, and a retry loop has thousands.
+  static let mostTracedExchanges: Int = 32
+  /// How many of an operation's last requests may become steps.
   private static let mostRequests: Int = 8
-  /// Only the named faults and the operations that show the violation may exceed it.
+  /// The most steps of a story, which keeps it to about a screen.
+  ///
+  /// Only the named faults and the operations that show the violation may exceed this limit.
   private static let mostSteps: Int = 15
 
   @Boxed private(set) var run: CapturedRun
+  /// The operations that show the violation, in the order of the history.
   let calls: [CapturedRun.Call]
+  /// The path of the value that the finding is about; nil if there is no such value, or the capture is incomplete.
   @Boxed private(set) var trail: DatumTrail?
+  /// What the assertion of a failed test names, if requests mention it too.
   let clue: TestClue?
   /// When the violation showed.
   let end: Moment
   @Boxed private(set) var failure: Failure
+  /// All faults of the run, ordered by when they first took effect.
   let impacts: [Impact]
+  /// All faults of the run, with the names, such as `F1`, that the story gives some of them.
   var faults: StoryFaults
-  /// The faults that it names, the deciding one first.
+  /// The faults that the story names, the deciding one first.
   var named: [Suspect] = []
+  /// The result of the reruns that searched for the deciding fault; nil if that search was not made.
   @Boxed var check: FaultCheck?
-  /// That of the story which it retells.
+  /// The unit in which the story writes times; set it to that of the diagram before asking for any text.
   var scale: TimeScale = TimeScale(upTo: 0)
 
   init(of run: CapturedRun) {
@@ -48,7 +68,9 @@ struct ServerStory {
     let isOpen: Bool =
       calls.isEmpty
       || instant == nil
-        && calls.allSatisfy { (Datum.adders + ["send", "start"]).contains($0.function) }
+        && calls.allSatisfy {
+          (Operation.addingFunctions + ["send", "start"]).contains($0.function)
+        }
     let shown: Moment = isOpen ? last : calls.map { $0.ends ?? last }.max() ?? last
     let failure: Failure = Failure(in: run, shownBy: calls, until: shown)
     self.failure = failure
@@ -59,7 +81,7 @@ struct ServerStory {
     trail = datum.flatMap { isWhole ? DatumTrail(of: $0, in: run, until: shown) : nil }
   }
 
-  /// The part of the run that it is about.
+  /// The part of the run that the story is about.
   var span: ClosedRange<Moment> {
     let starts: [Moment?] =
       [calls.first?.begins, clue?.span.lowerBound, failure.lastSuccess?.begins]
@@ -71,23 +93,11 @@ struct ServerStory {
     scale.time(moment.instant.nanosecondsSinceStart)
   }
 
-  /// One step for each event.
+  /// The steps of the story in order of time; all that is told about one event makes one step.
   var steps: [Story.Step] {
-    let way: [Step] = trail.map(steps) ?? []
-    let clues: [Step] = (clue?.requests ?? []).map { ($0.sent, words(for: $0)) }
-    let (errors, traffic): ([Step], [Step]) = (errorSteps, calls.flatMap(trafficSteps))
-    // Each kind gets its share first, and those with more to say get what is left.
-    let shares: [(steps: [Step], most: Int)] = [
-      (waitSteps, 3), (failureSteps, 5), (way, failure.isSilence ? 0 : 5), (clues, 8),
-      (datumLogSteps, clue == nil ? 0 : 2), (errors, 3),
-      (exitSteps, 2), (fileSteps, 2), (traffic, failure.isSilence ? 1 : 3), (contextSteps, 4),
-      (leaderSteps, 2),
-      (datumLogSteps, 2), (way, failure.isSilence ? 2 : .max), (clues, .max), (errors, 5),
-      (traffic, failure.isSilence ? 0 : .max), (leaderSteps, 4), (turnSteps, 2),
-    ]
     var chosen: [Step] = (faultSteps + calls.flatMap(steps)).filter { $0.moment.event > 0 }
     var events: Set<Int> = Set(chosen.map(\.moment.event))
-    for step in shares.flatMap({ $0.steps.filter { $0.moment.event > 0 }.prefix($0.most) })
+    for step in rankedSteps
     where events.count < Self.mostSteps || events.contains(step.moment.event) {
       chosen.append(step)
       events.insert(step.moment.event)
@@ -104,14 +114,15 @@ struct ServerStory {
     }
   }
 
+  /// The invocation of an operation, the simulation's remarks about its client meanwhile, and its completion.
   private func steps(of call: CapturedRun.Call) -> [Step] {
     let node: NodeID = NodeID(call.node)
     guard !run.isServer(call.node) else {
       return [(call.ends ?? call.begins, call.report)]
     }
     var steps: [Step] = [(call.begins, "\(node) invokes \(call.request)")]
-    for place in call.begins.event - 1..<(call.ends ?? run.end).event {
-      let event: TraceEvent = run.events[place]
+    for index in call.begins.event - 1..<(call.ends ?? run.end).event {
+      let event: TraceEvent = run.events[index]
       guard event.node == node, !event.kind.isOfWorld else { continue }
       steps += event.remarks.filter { !$0.subjects.contains(.destruction) }
         .map { (event.start, $0.text) }
@@ -125,46 +136,49 @@ struct ServerStory {
     return steps + [(end, "\(node) \(result)")]
   }
 
-  /// The request with the datum and those that went wrong, and then the others from the last.
-  private func trafficSteps(of call: CapturedRun.Call) -> [Step] {
+  /// The requests of an operation: first the one with the datum and those that failed, then the others from the last.
+  func trafficSteps(of call: CapturedRun.Call) -> [Step] {
     var traffic: ArraySlice<CapturedMessage> = run.traffic(of: call)
-    if let datum = trail?.datum, datum.call.id == call.id, !datum.isFaint {
+    if let datum = trail?.datum, datum.call.id == call.id, !datum.hasOnlyDigits {
       traffic = traffic.drop { !datum.isIn($0) }
     }
     let telling: [CapturedMessage] =
       traffic.filter { $0 === trail?.datum.carrier }
-      + traffic.suffix(Self.mostRequests).filter { Setback($0, in: run) != nil }
+      + traffic.suffix(Self.mostRequests).filter { FailedExchange($0, in: run) != nil }
     var known: Set<Int> = []
     return (telling + traffic.suffix(Self.mostRequests).reversed())
       .filter { known.insert($0.sent.serial).inserted }.map { request in
-        // Of a pipeline, the first that tells something and the last two.
+        // Requests that were sent in one write are a pipeline, which makes one step.
         let batch: [CapturedMessage] = traffic.filter { $0.sent.serial == request.sent.serial }
-        let shown: [CapturedMessage] = batch.dropLast(2).filter { $0 === request } + batch.suffix(2)
-        let exchanges: [String] = shown.map { $0.exchange(to: Self.quote) }
+        let shown: [CapturedMessage] =
+          batch.dropLast(Self.pipelineEnd).filter { $0 === request }
+          + batch.suffix(Self.pipelineEnd)
+        let exchanges: [String] = shown.map { $0.exchange(to: QuoteLength.full) }
         let sender: String = "\(NodeID(request.sender)) sends \(request.address)"
         return (request.sent, "\(sender) \(exchanges.joined(separator: ", then "))")
       }
   }
 
+  /// A request and its reply as a clause.
   func words(for request: CapturedMessage) -> String {
-    "\(NodeID(request.sender)) sends \(request.address) \(request.exchange(to: Self.quote))"
+    "\(NodeID(request.sender)) sends \(request.address) \(request.exchange(to: QuoteLength.full))"
   }
 
-  /// Who leads each role when the span begins, and the changes in it; those after the deciding fault come first.
-  private var leaderSteps: [Step] {
+  /// Who leads each role when the story begins, then the first change after the deciding fault and the last before it.
+  var leaderSteps: [Step] {
     let span: ClosedRange<Moment> = span
     var (before, within): (SortedMap<String, Step>, [Step]) = (SortedMap(), [])
     for (moment, node) in run.leaderChanges where moment <= span.upperBound {
       let role: String = run.role(of: node)
       // The world hears at its first instant of what the boot has settled.
-      let verb: String = moment.time < 1_000 ? "starts as" : "becomes"
+      let verb: String = moment.time < Self.firstInstant.count ? "starts as" : "becomes"
       let step: Step = (moment, "\(NodeID(node)) \(verb) the leader of \(role)")
       if moment < span.lowerBound { before[role] = step } else { within.append(step) }
     }
     let turn: Moment = named.first?.impact.moment ?? span.lowerBound
     var steps: [Step] = Array(before.values)
     steps += within.filter { turn <= $0.moment }.prefix(1)
-    steps += within.filter { $0.moment < turn }.suffix(2)
+    steps += within.filter { $0.moment < turn }.suffix(Self.earlierLeaderChanges)
     return steps
   }
 }

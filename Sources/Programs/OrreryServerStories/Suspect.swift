@@ -1,36 +1,50 @@
+import Reporting
 import Determinism
 import Exploration
 import OrreryCapture
 import ProtocolKit
 import Simulation
 
-/// A fault whose effect a failure has met.
+/// A fault that may have caused the failure, with the reason to think so.
 struct Suspect {
   let impact: Impact
-  /// Why, as a clause.
+  /// Why the fault is suspected, as a clause.
   let reason: String
-  /// Whether it is linked by a request, a connection, a process or a file, and not only by its time.
+  /// Whether a request, a connection, a process or a file links the fault to the failure, and not only its timing.
   var isDirect: Bool = true
+  /// Whether reruns have shown that the violation needs the fault.
+  var isNeeded: Bool = false
 }
 
+/// Which faults are suspected, by the links that the capture shows between them and the failure.
 extension ServerStory {
-  /// Each once, the likeliest first.
+  /// A fault that ended at most this long before another began counts as still in effect, since plans chain faults.
+  private static let handoverTolerance: Nanoseconds = .milliseconds(1)
+  /// How many faults are suspected only because they could have undone the requests that an assertion names.
+  private static let mostUndoers: Int = 2
+  /// How many of the first operations count as signs that the datum still existed, such as a job's submission and
+  /// start.
+  private static let firstSigns: Int = 2
+
+  /// All suspected faults, each once and the likeliest first.
   var rankedSuspects: [Suspect] {
     let isAboutTime: Bool = calls.contains { ["fire", "lead"].contains($0.function) }
     let ofDatum: [Suspect] = run.isAboutDuplicate ? ofOperations + ofTrail : ofTrail
     let ordered: [Suspect] =
-      failure.isSilence
-      ? (isAboutTime ? ofClocks : []) + ofStalls + ofSetbacks + byTime + ofDatum
+      failure.isLiveness
+      ? (isAboutTime ? ofClocks : []) + ofStuckConnections + ofFailedExchanges + byTime + ofDatum
       : ofDatum + ofClue + (trail?.datum.call.hasSucceeded == true ? [] : ofOperations) + ofFiles
         + ofRepeatedWrite
-        + ofSetbacks + byTime
+        + ofFailedExchanges + byTime
     var known: Set<Int> = []
     return
       (ordered + ofClocks.map { Suspect(impact: $0.impact, reason: $0.reason, isDirect: false) })
       .filter { known.insert($0.impact.entry).inserted }
   }
 
-  /// The earlier faults that were still in effect when one struck, or had moved a datum's server since it got that.
+  /// The earlier faults that may have contributed to the deciding one.
+  ///
+  /// They were still in effect when it struck, or had moved a host name after the datum's server received the datum.
   func companions(of deciding: Impact) -> [Suspect] {
     let nodes: [Int] = deciding.nodes + failure.nodes + [trail?.server].compactMap(\.self)
     return earlier.reversed().filter { $0.moment < deciding.moment && !$0.isOfClock }.compactMap {
@@ -40,31 +54,34 @@ extension ServerStory {
           impact: other, reason: "it came after \(NodeID(trail.server)) took \(trail.datum.name)")
       }
       let isInEffect: Bool =
-        deciding.moment.instant <= other.period.upperBound + .milliseconds(1)
+        deciding.moment.instant <= other.period.upperBound + Self.handoverTolerance
         && nodes.contains { other.meets($0, in: run) }
       return isInEffect ? Suspect(impact: other, reason: "it was in effect then") : nil
     }
   }
 
-  /// What struck before the violation showed.
+  /// The faults that struck before the violation showed.
   var earlier: [Impact] { impacts.filter { $0.hasStruck && $0.moment <= end } }
 
-  private func culprits(of setbacks: [Setback], because reason: String) -> [Suspect] {
+  /// The fault behind each of some failed exchanges, as a suspect with a given reason.
+  private func culprits(of failedExchanges: [FailedExchange], because reason: String) -> [Suspect] {
     let earlier: [Impact] = earlier
-    return setbacks.compactMap { $0.culprit(among: earlier) }.map {
+    return failedExchanges.compactMap { $0.culprit(among: earlier) }.map {
       Suspect(impact: $0, reason: reason)
     }
   }
 
+  /// The fault behind each of those messages whose exchange failed, as a suspect with a given reason.
   private func culprits(of messages: [CapturedMessage], because reason: String) -> [Suspect] {
-    culprits(of: messages.compactMap { Setback($0, in: run) }, because: reason)
+    culprits(of: messages.compactMap { FailedExchange($0, in: run) }, because: reason)
   }
 
-  private var ofStalls: [Suspect] {
-    failure.waits.flatMap { survey, stalls in
-      stalls.compactMap { stall -> Suspect? in
-        let drop: Impact? = earlier.last { $0.hit(on: stall.flow.number) != nil }
-        return (stall.setback?.culprit(among: earlier) ?? drop).map {
+  /// The faults that struck the connections on which a failing node is stuck.
+  private var ofStuckConnections: [Suspect] {
+    failure.waits.flatMap { survey, stuckConnections in
+      stuckConnections.compactMap { stuck -> Suspect? in
+        let drop: Impact? = earlier.last { $0.hit(on: stuck.flow.number) != nil }
+        return (stuck.failedExchange?.culprit(among: earlier) ?? drop).map {
           Suspect(
             impact: $0, reason: "\(NodeID(survey.node)) still has the connection that it struck")
         }
@@ -72,12 +89,14 @@ extension ServerStory {
     }
   }
 
+  /// The faults that struck a request of the operations that show the violation.
   private var ofOperations: [Suspect] {
     culprits(
       of: calls.flatMap(run.traffic),
       because: "it struck a request of an operation that shows the violation")
   }
 
+  /// The faults that made a test retry a request, which its server then carried out twice.
   private var ofRepeatedWrite: [Suspect] {
     guard let found = RepeatedWrite.all(in: self).first else { return [] }
     return culprits(
@@ -85,6 +104,7 @@ extension ServerStory {
       because: "it struck a request whose retry repeated a write")
   }
 
+  /// The faults that struck the requests about what a failed assertion names, or else could have undone their effect.
   private var ofClue: [Suspect] {
     guard let clue else { return [] }
     let last: CapturedMessage? = clue.requests.last
@@ -98,13 +118,13 @@ extension ServerStory {
     let direct: [Suspect] = culprits(
       of: clue.requests, because: "it struck a request about \(clue.name)")
     return direct
-      + later.prefix(direct.isEmpty ? 2 : 0).map {
+      + later.prefix(direct.isEmpty ? Self.mostUndoers : 0).map {
         Suspect(
           impact: $0, reason: "it is the first that could undo the requests about \(clue.name)")
       }
   }
 
-  /// What broke a datum's way: a lost write, a message that was not read, or the end of a process that had it.
+  /// The faults that broke the datum's path by losing a write or a message, or by ending a process that had the datum.
   private var ofTrail: [Suspect] {
     guard let trail else { return [] }
     let name: String = trail.datum.name
@@ -124,7 +144,7 @@ extension ServerStory {
     // The read that misses it is no sign of it.
     let signs: [Moment] = calls.filter { $0.function != "read" }.map(\.begins)
     let lastSign: Instant =
-      (trail.messages.map(\.sent) + signs.filter { $0 < end }.prefix(2))
+      (trail.messages.map(\.sent) + signs.filter { $0 < end }.prefix(Self.firstSigns))
       .map(\.instant).reduce(trail.service.lowerBound.instant, max)
     let holders: [(node: Int, since: Instant)] =
       trail.holders.filter { $0.key != trail.server }.map { ($0.key, $0.value.instant) }
@@ -145,7 +165,7 @@ extension ServerStory {
       }
   }
 
-  /// What has damaged the files of a server that then failed, or made it read them again.
+  /// The faults that damaged the files of a server which then failed, or that made it read those files again.
   private var ofFiles: [Suspect] {
     guard calls.isEmpty, let node = failure.nodes.first, run.isServer(node) else { return [] }
     let own: [Impact] = earlier.filter { $0.nodes.contains(node) }
@@ -176,21 +196,29 @@ extension ServerStory {
     ].compactMap(\.self)
   }
 
-  /// A silence begins with its first failed request; any other failure follows the last.
-  private var ofSetbacks: [Suspect] {
+  /// The faults behind the failing nodes' failed requests.
+  ///
+  /// A liveness failure begins with its first failed request, so that one ranks first. Any other failure follows its
+  /// last.
+  private var ofFailedExchanges: [Suspect] {
     let which: String =
-      failure.isSilence
+      failure.isLiveness
       ? "first request that failed after the last success" : "last request that failed"
-    let setbacks: [Setback] = failure.isSilence ? failure.setbacks : failure.setbacks.reversed()
-    let all: [Suspect] = culprits(of: Array(setbacks.prefix(32)), because: "it struck the \(which)")
+    let failedExchanges: [FailedExchange] =
+      failure.isLiveness ? failure.failedExchanges : failure.failedExchanges.reversed()
+    let all: [Suspect] = culprits(
+      of: Array(failedExchanges.prefix(Self.mostTracedExchanges)), because: "it struck the \(which)"
+    )
     // Once the failure is traced to some requests, another that failed later is near it only in time.
-    let isLink: Bool = failure.isSilence || trail == nil && (ofClue + ofRepeatedWrite).isEmpty
+    let isLink: Bool = failure.isLiveness || trail == nil && (ofClue + ofRepeatedWrite).isEmpty
     return all.enumerated().map {
       Suspect(impact: $1.impact, reason: $1.reason, isDirect: $0 == 0 && isLink)
     }
   }
 
-  /// A step lasts, however long ago it was.
+  /// The faults that changed the clock of a failing node.
+  ///
+  /// Old ones count too, since a stepped clock stays wrong.
   private var ofClocks: [Suspect] {
     let steps: [Impact] = earlier.filter {
       $0.isOfClock && $0.nodes.contains(where: failure.nodes.contains)
@@ -206,6 +234,7 @@ extension ServerStory {
     }
   }
 
+  /// The faults that only their timing links to the failure; those that affected a failing node meanwhile come first.
   private var byTime: [Suspect] {
     let period: ClosedRange<Instant> = failure.period
     let met: [Impact] = earlier.filter { impact in
@@ -217,7 +246,7 @@ extension ServerStory {
     let within: [Impact] = met.filter { $0.period.overlaps(period) }
     let elsewhere: [Impact] = earlier.filter { $0.period.overlaps(period) }
     let order: [Impact] =
-      (failure.isSilence ? within : within.reversed()) + elsewhere.reversed() + met.reversed()
+      (failure.isLiveness ? within : within.reversed()) + elsewhere.reversed() + met.reversed()
     return order.map {
       Suspect(
         impact: $0, reason: "it struck closest to the failure, though nothing else links the two",

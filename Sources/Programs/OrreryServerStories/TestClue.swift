@@ -1,23 +1,29 @@
+import Reporting
 import OrreryCapture
 
 /// What the assertion of a failed test names, such as `order 7`, and the requests that name it too.
 struct TestClue {
+  /// Shorter words before a number, such as `is` or `to`, name nothing.
+  private static let shortestWord: Int = 3
+  /// Two attempts that the server read suffice to show that a request was repeated.
+  private static let attemptsShown: Int = 2
+  /// How many requests are kept, half from the beginning and half from the end; a story has room for no more.
   private static let mostRequests: Int = 12
-  /// How many characters may stand between the word and the number, as in `orders SET paid WHERE id = 7`.
-  private static let reach: Int = 48
 
-  let name: String
+  let name: NumberedName
+  /// The requests that mention `name`, in order.
   let requests: [CapturedMessage]
-  /// From the first of those to the last reply.
+  /// The time from the first of the requests to the last reply to any of them.
   let span: ClosedRange<Moment>
 
+  /// Takes the first word and number of an assertion that some request mentions too; returns nil if there is none.
   init?(of assertion: String, in run: CapturedRun) {
     let words: [Substring] = assertion.split { !$0.isLetter && !$0.isNumber }
     for (word, number) in zip(words, words.dropFirst())
-    where word.count > 2 && word.allSatisfy(\.isLetter) && Int(number) != nil {
-      let name: String = "\(word.lowercased()) \(number)"
+    where word.count >= Self.shortestWord && word.allSatisfy(\.isLetter) && Int(number) != nil {
+      let name: NumberedName = NumberedName(word: word.lowercased(), digits: String(number))
       let all: [CapturedMessage] = run.capture.messages.filter {
-        $0.isRequest && $0.sent.event > 0 && Self.names(name, in: $0.text)
+        $0.isRequest && $0.sent.event > 0 && name.isIn($0.text)
       }
       let shown: [CapturedMessage] = Self.telling(among: all)
       guard let first = shown.first?.sent else { continue }
@@ -28,28 +34,15 @@ struct TestClue {
     return nil
   }
 
-  /// Of a request that is retried, the last two attempts that were read; of many requests, the first and the last.
+  /// The requests worth showing: the last attempts of a retried request, and the first and last of many requests.
   private static func telling(among all: [CapturedMessage]) -> [CapturedMessage] {
     var counts: [String: Int] = [:]
     let kept: [CapturedMessage] = all.reversed().filter { request in
       guard request.received != nil else { return counts[request.text] == nil }
       counts[request.text, default: 0] += 1
-      return counts[request.text, default: 0] <= 2
+      return counts[request.text, default: 0] <= Self.attemptsShown
     }.reversed()
     return Array(
       kept.prefix(mostRequests / 2) + kept.dropFirst(mostRequests / 2).suffix(mostRequests / 2))
-  }
-
-  func isIn(_ text: String) -> Bool { Self.names(name, in: text) }
-
-  /// Whether a text has the word of a name, and as the next number that of the name.
-  static func names(_ name: String, in text: String) -> Bool {
-    let parts: [[UInt8]] = name.utf8.split(separator: 32).suffix(2).map(Array.init)
-    let bytes: ArraySlice<UInt8> = ArraySlice(text.lowercased().utf8)
-    return bytes.place(of: parts[0]) { start in
-      let rest: ArraySlice<UInt8> = bytes[(start + parts[0].count)...]
-      let next: Int? = rest.prefix(reach).firstIndex { (48...57).contains($0) }
-      return next != nil && rest.prefix(reach + 24).place(ofNumber: parts[1]) == next
-    } != nil
   }
 }

@@ -1,3 +1,4 @@
+import OrreryServerStories
 import Exploration
 import OrreryCapture
 import ProtocolKit

@@ -1,7 +1,6 @@
 import Determinism
 import Exploration
 import OrreryCapture
-import OrreryPlatform
 import Reporting
 import Scenarios
 import Simulation
@@ -49,16 +48,12 @@ struct ReplayCommand {
       try files.run(seed: seed, level: needsEvents ? .events : .digests, calls: calls, gdb: gdb)
     }
     // A trap cannot be caught, so the other process goes first; real servers cannot trap ours, and are slow.
-    let start: Date = Date()
     let early: RunRecord? = file.runsServers ? try ownRun() : nil
-    var seconds: TimeInterval = Date().timeIntervalSince(start)
     if let early, gdb == nil { announce(early.outcome) }
     var worker = try SoleWorker(in: ProcessWorkers([file]))
     let reply = try RunProgress.during("in another process", of: file, in: context) {
       () throws(CommandFailure) in try worker.digests(of: 0, seed: seed)
     }
-    // The time at a prompt says nothing about the cost of a rerun.
-    if gdb != nil { seconds = Date().timeIntervalSince(start) - seconds }
     let others: [UInt64]
     switch reply {
     case .answered(let digests): others = digests
@@ -72,7 +67,7 @@ struct ReplayCommand {
       let other = try worker.event(position, of: 0, seed: seed).answer
       return tell(Divergence(event: position, other: other), file: file, seed: seed)
     }
-    return try compare(record, with: recorded, at: golden, files: files, taking: seconds)
+    return try compare(record, with: recorded, at: golden, files: files)
   }
 
   /// The verdict about real servers does not wait for the other process.
@@ -83,8 +78,7 @@ struct ReplayCommand {
 
   /// Holds a run on which two processes agree against what the user or a golden run expects.
   private func compare(
-    _ record: RunRecord, with recorded: GoldenTrace?, at golden: GoldenFile, files: ServerFiles,
-    taking seconds: TimeInterval
+    _ record: RunRecord, with recorded: GoldenTrace?, at golden: GoldenFile, files: ServerFiles
   ) throws(CommandFailure) -> ExitCode {
     let (file, seed, digests) = (files.file, record.outcome.seed, record.recorder.digests)
     if context.arguments.has(.record) { return try write(digests, to: golden) }
@@ -95,7 +89,7 @@ struct ReplayCommand {
     if let position = recorded?.firstDivergence(from: digests) {
       return tell(Divergence(event: position, golden: golden.path), file: file, seed: seed)
     }
-    return try show(record, files: files, hasGolden: recorded != nil, taking: seconds)
+    return try show(record, files: files, hasGolden: recorded != nil)
   }
 
   private func write(_ digests: ChunkedLog<UInt64>, to golden: GoldenFile) throws(CommandFailure)
@@ -192,24 +186,25 @@ struct ReplayCommand {
   }
 
   private func show(
-    _ record: RunRecord, files: ServerFiles, hasGolden: Bool, taking seconds: TimeInterval
+    _ record: RunRecord, files: ServerFiles, hasGolden: Bool
   ) throws(CommandFailure) -> ExitCode {
     let (file, outcome): (ScenarioFile, Outcome) = (files.file, record.outcome)
     file.warnIfMoved(outcome)
     let partner = hasGolden ? "another process and the golden run agree" : "another process agrees"
     let telling = StoryTelling(context)
     let isCaptured: Bool = files.details != nil && outcome.finding?.hasStory == true
-    var story: Story? =
-      telling.comesLast(for: file)
-      ? nil
-      : isCaptured
-        ? Story(record, capture: files.details) : try telling.story(of: outcome, in: file)
+    let rerun: ServerRerun? = isCaptured ? ServerRerun(record, in: files.recording) : nil
+    var story: Story?
+    if !telling.comesLast(for: file) {
+      story =
+        if let rerun { rerun.untestedStory(in: file) } else {
+          try telling.story(of: outcome, in: file)
+        }
+    }
     let code = show(outcome, of: file, story: story, partner: partner)
     try files.keep(seed: outcome.seed, hasFailed: outcome.finding != nil)
-    if telling.comesLast(for: file), isCaptured {
-      story =
-        try FaultChecking(record: record, capture: files.details, seconds: seconds)
-        .story(in: file, for: context) ?? Story(record, capture: files.details)
+    if telling.comesLast(for: file), let rerun {
+      story = try rerun.testedStory(in: file, for: context) ?? rerun.untestedStory(in: file)
       story.map { telling.show($0, seed: outcome.seed) }
     } else if telling.comesLast(for: file) {
       story = try telling.tell(outcome, in: file)

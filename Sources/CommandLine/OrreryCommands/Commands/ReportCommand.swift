@@ -1,3 +1,4 @@
+import OrreryServerStories
 import Terminal
 import Exploration
 import Reporting
@@ -26,7 +27,8 @@ struct ReportCommand {
       let rerun: ServerRerun = try ServerRerun(
         of: run.seed, in: file, for: context, label: "for the page")
       let page: RunPage = RunPage(
-        rerun.record, story: StoryTelling(context).isWanted ? rerun.story : nil, diary: nil,
+        rerun.record, story: StoryTelling(context).isWanted ? rerun.untestedStory(in: file) : nil,
+        diary: nil,
         log: MergedLog(rerun.record, capture: rerun.capture), replay: replay)
       try context.write(page.html, to: path)
       return .clean

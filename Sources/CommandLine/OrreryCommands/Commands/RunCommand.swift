@@ -61,11 +61,10 @@ struct RunCommand {
       files.file.adoptNodeNames()
       files.details = RunCapture()
     }
-    let start: Date = Date()
     let record: RunRecord = try files.run(
       seed: seed, level: wantsLog || known != nil ? .events : .none)
     guard known == record.outcome.digest.description else { return (record, nil) }
-    return (record, ServerRerun(record, in: files.recording, since: start))
+    return (record, ServerRerun(record, in: files.recording))
   }
 
   private static func failure(of seed: UInt64, in file: ScenarioFile) -> RepeatedFailure {
@@ -86,7 +85,7 @@ struct RunCommand {
     return .inconclusive
   }
 
-  /// The same outcome; its finding says so if the seed gives another run.
+  /// Reruns a failing seed, and returns the outcome with a note on its finding if the rerun differed.
   ///
   /// For real servers the same rerun gives the story.
   private func repeating(_ outcome: Outcome, of file: ScenarioFile, as repetition: ServerRerun?)
@@ -109,8 +108,8 @@ struct RunCommand {
         ServerFiles(context: context, file: file).keepPage(of: rerun)
         // Output for programs has no verdict before the story, and so does not wait for a check.
         let checked: Story? =
-          context.options.wantsJSON ? nil : try rerun.checking().story(in: file, for: context)
-        return (verified, checked ?? rerun.story)
+          context.options.wantsJSON ? nil : try rerun.testedStory(in: file, for: context)
+        return (verified, checked ?? rerun.untestedStory(in: file))
       }
     }
     // A story is told from a rerun, which must be the same run.

@@ -1,3 +1,5 @@
+import Determinism
+import OrreryServerStories
 import Exploration
 import Reporting
 import Scenarios
@@ -76,7 +78,7 @@ struct StoryTelling {
     let rerun: ServerRerun? = file.runsServers ? ServerRerun(of: seed, in: file) : nil
     let record = rerun?.record ?? file.runForStory(seed: seed)
     if record.outcome.finding?.isWorthAblation != true { worker = nil }
-    let told: Story? = Story(record, capture: rerun?.capture) { since in
+    let ablation = { (since: Instant) -> Ablation? in
       // A run without some fault may trap, and then nothing is known about what is needed.
       guard case .answered(let ablation)? = try? worker?.ablation(of: 0, seed: seed, since: since)
       else {
@@ -85,9 +87,8 @@ struct StoryTelling {
       }
       return ablation
     }
-    guard var story = told else { return nil }
-    if isTested || story.cause?.fault == nil { rerun?.checking().checkStalls(of: &story, in: file) }
-    return story
+    guard let rerun else { return Story(record, ablation: ablation) }
+    return rerun.story(within: isTested ? .thorough : .stallsOnly, in: file, ablation: ablation)
   }
 
   /// Prints a story in the form that was asked for, with an empty line before it.
@@ -142,7 +143,7 @@ extension Finding {
   /// Whether a rerun would show how it came about; nothing has happened before a failed start.
   var hasStory: Bool { replayObstacle == nil && !isFailedStart }
 
-  /// Each rerun would run into the same limit, or end before its first fault.
+  /// Whether reruns can tell anything; they cannot if each would hit the same limit, or end before its first fault.
   var isWorthAblation: Bool {
     property != ReplayObstacle.limitsProperty && !isFailedStart
   }

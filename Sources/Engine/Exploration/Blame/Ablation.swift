@@ -26,7 +26,7 @@ public struct Ablation: Codable, Hashable, Sendable {
 
   /// What a trouble does for the violation.
   public enum Role: String, Codable, Hashable, Sendable {
-    /// With it the violation shows too often for chance, and without it never.
+    /// The violation recurs with the fault, and shows in none of the compared runs without it.
     case needed
     /// Without it clearly fewer show the violation.
     case likelier
@@ -41,7 +41,7 @@ public struct Ablation: Codable, Hashable, Sendable {
       // Both counts differ by more than two standard errors of what equal odds would give.
       let isClear =
         2 * tries * (with - without) * (with - without) > 4 * shows * (2 * tries - shows)
-      if without == 0, with * 2 > tries {
+      if Self.isNeeded(recursWith: with * 2 > tries, mayShowWithout: without > 0) {
         self = .needed
       } else if with > without, isClear {
         self = .likelier

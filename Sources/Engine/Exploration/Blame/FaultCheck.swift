@@ -1,26 +1,35 @@
-/// Finds the deciding fault of a run in a few reruns, which keep its first faults and omit the rest.
+/// Finds the deciding fault of a failing run: the first fault after which no further one is necessary for the failure.
 ///
-/// Such a rerun is the finding's own run up to the first fault that it lacks. So if the violation shows with the
-/// faults up to some fault, and not without that one, it is needed. The suspects are tried first, and then the
-/// search bisects.
+/// Each rerun keeps the first faults of the run and omits the rest, so it equals the failing run up to the first
+/// omitted fault. The search tries to cut next to the suspected faults first, and then bisects. Faults are known by
+/// their indices in the fault plan.
 package struct FaultCheck {
-  /// Whether the violation shows without some entries of the plan; nil if that cannot be told, or time is up.
+  /// Reruns the seed without some faults, and returns whether the violation shows.
+  ///
+  /// It returns nil if the rerun is undecided or the budget is spent, which ends the search.
   package typealias Rerun = (_ omitted: [Int]) -> Bool?
 
+  /// How many suspects are tried before the search bisects.
+  ///
+  /// Each wrong guess can waste two reruns.
   private static let mostGuesses: Int = 2
 
-  /// The entries that struck, in that order.
+  /// The faults that had an effect, in the order in which they struck.
   private let struck: [Int]
-  /// How many of those are known not to be enough, or -1; and how many are.
+  /// The longest prefix of `struck` with which the seed is known to pass (or -1), and the shortest with which it fails.
   private var bounds: (passing: Int, failing: Int)
-  private(set) var runs: Int = 0
+  /// How many reruns have given an answer.
+  package private(set) var runs: Int = 0
   /// Whether the violation shows with the deciding fault alone; nil if that is not known.
-  private(set) var isEnoughAlone: Bool?
-  /// A fault that is enough alone, although earlier ones give such a violation too.
-  private(set) var substitute: Int?
+  package private(set) var isEnoughAlone: Bool?
+  /// A later fault that causes the violation alone, although earlier faults cause such a violation too.
+  package private(set) var substitute: Int?
 
-  /// `all` has every entry of the plan in the order of striking, and `suspects` the likeliest first.
-  init(all: [Int], struck: [Int], suspects: [Int], by rerun: Rerun) {
+  /// Runs the search.
+  ///
+  /// `all` has every fault of the plan in the order of striking, and `suspects` the likeliest first.
+  package init(all: [Int], struck: [Int], suspects: [Int], by rerun: Rerun) {
+    assert(struck.allSatisfy(all.contains), "only faults of the plan can strike")
     self.struck = struck
     bounds = (-1, struck.count)
     let guesses: [Int] = suspects.prefix(Self.mostGuesses).compactMap(struck.firstIndex)
@@ -29,7 +38,7 @@ package struct FaultCheck {
       let count: Int =
         guesses.first { bounds.passing < $0 && $0 < bounds.failing }
         ?? (bounds.passing + bounds.failing + 1) / 2
-      // What struck nothing stays until then, since it may have changed the course of events.
+      // Earlier faults that struck nothing are kept, since they may have changed the course of events.
       guard let shows = rerun(Array(all.drop { $0 != struck[count] })) else { return }
       runs += 1
       if shows { bounds.failing = count } else { bounds.passing = count }
@@ -43,10 +52,10 @@ package struct FaultCheck {
     if isEnoughAlone != nil { runs += 1 }
   }
 
-  /// Tries a later fault alone, which the failure is linked to.
+  /// Tests a suspect that struck after the deciding fault, and blames it instead if it causes the violation alone.
   ///
-  /// An earlier fault may have done the same harm, which the omitted ones then cured, as a restart does.
-  mutating func prefer(linked entry: Int, among all: [Int], by rerun: Rerun) {
+  /// An earlier fault may have done the same harm, which a later one then cured, as a restart does.
+  package mutating func prefer(linked entry: Int, among all: [Int], by rerun: Rerun) {
     guard deciding != nil, struck[bounds.failing...].contains(entry),
       let shows = rerun(all.filter { $0 != entry })
     else { return }
@@ -54,21 +63,31 @@ package struct FaultCheck {
     if shows { (substitute, isEnoughAlone) = (entry, true) }
   }
 
-  var deciding: Int? {
+  /// The fault that is blamed; nil if no fault is needed, or the search was cut short.
+  package var deciding: Int? {
     if let substitute { return substitute }
     return bounds.failing - bounds.passing == 1 && !needsNoFault ? struck[bounds.passing] : nil
   }
 
-  var hasPassed: Bool { bounds.passing >= 0 }
-  var needsNoFault: Bool { bounds.failing == 0 }
+  /// Whether the deciding fault is needed.
+  ///
+  /// A substitute is not, since the violation shows without it too.
+  package var isNeeded: Bool {
+    Ablation.Role.isNeeded(recursWith: deciding != nil, mayShowWithout: substitute != nil)
+  }
+
+  /// Whether the seed has passed in some rerun.
+  package var hasPassed: Bool { bounds.passing >= 0 }
+  /// Whether the violation shows without any fault.
+  package var needsNoFault: Bool { bounds.failing == 0 }
 
   /// Whether the reruns leave it open that a fault is the deciding one.
-  func admits(_ entry: Int) -> Bool {
+  package func admits(_ entry: Int) -> Bool {
     struck[max(0, bounds.passing)..<bounds.failing].contains(entry)
   }
 
   /// Whether the reruns show that the violation does not need a fault.
-  func clears(_ entry: Int) -> Bool {
+  package func clears(_ entry: Int) -> Bool {
     entry != deciding && (isEnoughAlone == true || !struck[..<bounds.failing].contains(entry))
   }
 }

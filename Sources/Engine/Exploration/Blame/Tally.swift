@@ -50,7 +50,8 @@ extension Ablation {
     /// What follows from the pairs so far.
     public var role: Role {
       if score >= Self.scoreToBlame {
-        return without == 0 && !hasCounterexample ? .needed : .likelier
+        let showsWithout: Bool = without > 0 || hasCounterexample
+        return Role.isNeeded(recursWith: true, mayShowWithout: showsWithout) ? .needed : .likelier
       }
       let isAsOften = without >= Self.fewHitsToClear && 2 * without > with
       return isAsOften || without >= Self.hitsToClear ? .needless : .unclear

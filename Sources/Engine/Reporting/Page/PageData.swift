@@ -1,6 +1,5 @@
 import Determinism
 import Exploration
-import OrreryCapture
 import ProtocolKit
 import Simulation
 import Terminal
@@ -18,33 +17,14 @@ struct PageData: Encodable {
     let group: Int?
   }
 
-  /// From which event to which a node of real servers has no program.
-  struct Downtime: Encodable {
-    let lane: Int
-    let from: Int
-    private(set) var to: Int?
-
-    static func all(in capture: RunCapture) -> [Downtime] {
-      var all: [Downtime] = []
-      for (node, moment, state) in capture.states {
-        if state == .down {
-          all.append(Downtime(lane: node, from: moment.event))
-        } else if let last = all.lastIndex(where: { $0.lane == node }), all[last].to == nil {
-          all[last].to = moment.event
-        }
-      }
-      return all
-    }
-  }
-
   /// A longer run is cut to this many events, most of them before the violation.
   static let mostEvents: Int = 50_000
 
   /// The nodes by their indices.
   private(set) var lanes: [Lane] = []
   let faults: [FaultBand]
-  /// Of real servers, which may outlast a signal and restart before their fault ends.
-  var downtimes: [Downtime]?
+  /// When real servers were down; their faults do not tell, since a server may outlast a signal or restart early.
+  var downtimes: [NodeDowntime]?
   let story: PageStory?
   /// How many events the run has, when the last one happened, and the number of the first that is listed.
   let total: Int

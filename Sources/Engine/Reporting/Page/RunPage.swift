@@ -1,6 +1,5 @@
 import Determinism
 public import Exploration
-package import OrreryCapture
 import Terminal
 
 /// A run as one page for a browser: the verdict, its story as a diagram, every event and the state of the nodes.
@@ -17,7 +16,7 @@ public struct RunPage {
     self.init(record, story: story, diary: diary, log: nil, replay: replay)
   }
 
-  /// The same with the timeline of real servers, if there is a log.
+  /// Makes the page of a run, with a timeline if there is a merged log of real servers.
   package init(
     _ record: RunRecord, story: Story?, diary: StateDiary?, log: MergedLog?, replay: String
   ) {
@@ -29,7 +28,7 @@ public struct RunPage {
       story?.headline ?? outcome.finding.map { "\($0.property): \($0.kind)" }
       ?? outcome.passSummary
     var data = PageData(record, story: story, diary: diary)
-    data.downtimes = log.map { PageData.Downtime.all(in: $0.run.capture) }
+    data.downtimes = log?.downtimes
     let facts = [
       outcome.finding.map { "violates <b>\(HTMLPage.escaped($0.property))</b>" },
       TextLayout.counted(outcome.events, noun: "event"),
@@ -78,12 +77,5 @@ public struct RunPage {
     let table = HTMLPage.table(rows, headings: ["when", "property", "result", "detail"])
     return HTMLPage.properties(table, standings: judged.map(\.standing))
       + HTMLPage.section("Coverage goals", content: HTMLPage.table(goals))
-  }
-}
-
-extension MergedLog {
-  /// Merges what was captured of a run whose events were recorded.
-  package init(_ record: RunRecord, capture: RunCapture) {
-    self.init(of: CapturedRun(record, capture: capture))
   }
 }

@@ -78,7 +78,9 @@ public struct Diagram: Codable, Hashable, Sendable {
   public var lane_roles: [String]?
 
   /// The unit of its times.
-  var scale: TimeScale { TimeScale(upTo: rows.filter { $0.kind != .gap }.map(\.ns).max() ?? 0) }
+  package var scale: TimeScale {
+    TimeScale(upTo: rows.filter { $0.kind != .gap }.map(\.ns).max() ?? 0)
+  }
 
   /// A time as a column shows it: the number of a step, or a number of the scale's unit.
   func number(of ns: UInt64) -> String {
@@ -88,5 +90,12 @@ public struct Diagram: Codable, Hashable, Sendable {
   /// A time with its unit.
   func time(_ ns: UInt64) -> String {
     is_untimed == true ? "step \(number(of: ns))" : scale.time(ns)
+  }
+}
+
+extension Diagram.Row {
+  /// Creates the row of a message that was lost between two nodes; `note` says why.
+  package init(lost label: String, from: String, to: String, ns: UInt64, note: String) {
+    self.init(kind: .lost, ns: ns, node: to, from: from, label: label, note: note)
   }
 }

@@ -8,7 +8,7 @@ import Simulation
 /// Notes are ranked as a search engine ranks documents, by inverse document frequency (Spärck Jones
 /// 1972): a note counts more the rarer the subjects are that it shares with the violation, and the
 /// rarer its kind is in the run. Mistakes happen on rare paths: recovery, truncation, expiry.
-struct Highlights {
+package struct Highlights {
   /// A note of the protocol, and where it stands.
   private struct Note {
     let place: Int
@@ -106,7 +106,8 @@ struct Highlights {
     return Array(rounds.joined().filter { taken.insert($0).inserted }.prefix(limit))
   }
 
-  static func template(of text: String) -> String {
+  /// A text without its numbers and plural endings, which the repeats of one message share.
+  package static func template(of text: String) -> String {
     let words = text.utf8.split(separator: UInt8(ascii: " ")).filter { word in
       !word.contains { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
         && !word.elementsEqual("and".utf8)

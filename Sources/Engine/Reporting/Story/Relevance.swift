@@ -1,6 +1,6 @@
-import Determinism
+package import Determinism
 import Exploration
-import Simulation
+package import Simulation
 
 /// What a story leaves out of the events that led to a violation: other keys, and routine.
 struct Relevance {
@@ -63,7 +63,7 @@ struct Relevance {
 
 extension TraceEvent {
   /// What the protocol tells about it.
-  var sentences: [Sentence] {
+  package var sentences: [Sentence] {
     details.compactMap { if case .told(let sentence) = $0 { sentence } else { nil } }
   }
 }

@@ -19,7 +19,7 @@ public struct Story: Codable, Hashable, Sendable {
     public var is_impossible: Bool
     /// The request in words, where `text` has nested or long EDN; otherwise null.
     public var readable_text: String?
-    /// The same for `answer`.
+    /// The answer in words, where `answer` has nested or long EDN; otherwise null.
     public var readable_answer: String?
 
     /// What people are shown of the request.
@@ -56,6 +56,10 @@ public struct Story: Codable, Hashable, Sendable {
     public var event: UInt64
     /// What happened.
     public var text: String
+
+    package init(ns: UInt64, event: UInt64, text: String) {
+      (self.ns, self.event, self.text) = (ns, event, text)
+    }
   }
 
   /// A fault that plays a part.
@@ -80,10 +84,14 @@ public struct Story: Codable, Hashable, Sendable {
     public var is_needed: Bool
     /// How many reruns have checked it, apart from an ablation.
     public var reruns: Int
-    /// The same in sentences, with the number of faults that the story leaves out.
+    /// The verdict in sentences, with the number of faults that the story leaves out.
     public var text: String
     /// The stalls of threads that are needed or suspected; null if they were not looked at.
     public var stalls: [String]?
+
+    package init(fault: String?, is_needed: Bool, reruns: Int, text: String) {
+      (self.fault, self.is_needed, self.reruns, self.text) = (fault, is_needed, reruns, text)
+    }
   }
 
   /// A fact from the traffic, files or threads of real servers that leads from the fault to the failure.
@@ -92,6 +100,8 @@ public struct Story: Codable, Hashable, Sendable {
     public var text: String
     /// The requests or file operations that show it, in order.
     public var events: [Step]
+
+    package init(text: String, events: [Step]) { (self.text, self.events) = (text, events) }
   }
 
   /// What is wrong, in one sentence.
@@ -122,6 +132,18 @@ public struct Story: Codable, Hashable, Sendable {
   public var cause: Cause?
   /// How the fault led to the failure; null except for real servers.
   public var mechanism: [Link]?
+
+  package init(
+    headline: String, property: String, key: String? = nil, clients: [Observation],
+    happened: [Step], why: [String], needed: Needed? = nil, faults: [FaultLine], diagram: Diagram,
+    is_cut: Bool, roles: [Role]? = nil, cycle: [Dependency]? = nil, cause: Cause? = nil,
+    mechanism: [Link]? = nil
+  ) {
+    (self.headline, self.property, self.key, self.clients) = (headline, property, key, clients)
+    (self.happened, self.why, self.needed, self.faults) = (happened, why, needed, faults)
+    (self.diagram, self.is_cut, self.roles, self.cycle) = (diagram, is_cut, roles, cycle)
+    (self.cause, self.mechanism) = (cause, mechanism)
+  }
 }
 
 extension Story {

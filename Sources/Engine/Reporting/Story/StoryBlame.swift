@@ -1,9 +1,10 @@
 import Determinism
-import Exploration
-import Simulation
+package import Exploration
+package import Simulation
 
 extension StoryTeller {
-  var needed: Story.Needed? {
+  /// The table of the ablation; nil if none was made.
+  package var needed: Story.Needed? {
     let labels = Dictionary(faults.named.map { ($0.entry, $0.name) }) { first, _ in first }
     return ablation.map {
       StoryBlame(ablation: $0, plan: record.plan, labels: labels, name: name(ofFault:)).needed
@@ -131,7 +132,7 @@ extension Ablation {
   }
 
   /// The entries that a story has to show: each blamed fault, and of a blamed kind at least one.
-  func blamedEntries(of plan: FaultPlan) -> [Int] {
+  package func blamedEntries(of plan: FaultPlan) -> [Int] {
     let singles: [(entry: Int, trial: Trial)] = trials.compactMap { trial in
       if case .fault(let entry) = trial.item { (entry, trial) } else { nil }
     }

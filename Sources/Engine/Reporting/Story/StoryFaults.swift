@@ -1,16 +1,16 @@
-import Determinism
-import Exploration
-import ProtocolKit
-import Simulation
+package import Determinism
+package import Exploration
+package import ProtocolKit
+package import Simulation
 
 /// The faults that play a part in a story, with names to refer to them.
-struct StoryFaults {
+package struct StoryFaults {
   /// A fault as it happened.
-  struct Member {
-    let entry: Int
-    let fault: Fault
-    let begins: Instant
-    fileprivate(set) var ends: Instant
+  package struct Member {
+    package let entry: Int
+    package let fault: Fault
+    package let begins: Instant
+    package fileprivate(set) var ends: Instant
     /// Its name in the story; empty while it has none.
     fileprivate(set) var name = ""
   }
@@ -19,9 +19,9 @@ struct StoryFaults {
   static let most = 6
 
   /// All faults that began, in that order.
-  private(set) var members: [Member] = []
+  package private(set) var members: [Member] = []
 
-  init(_ record: RunRecord) {
+  package init(_ record: RunRecord) {
     for event in record.recorder.events {
       switch (event.kind, event.content) {
       case (.faultBegins, .fault(let fault, let entry, let lasts)):
@@ -77,7 +77,7 @@ struct StoryFaults {
   }
 
   /// Names some entries in their order.
-  mutating func name(_ entries: [Int]) {
+  package mutating func name(_ entries: [Int]) {
     for index in members.indices {
       let number: Int? = entries.firstIndex(of: members[index].entry)
       members[index].name = number.map { "F\($0 + 1)" } ?? ""
@@ -106,18 +106,18 @@ struct StoryFaults {
   }
 
   /// The names of the faults that keep messages from one node to another at an instant.
-  func names(from: NodeID, to: NodeID, at instant: Instant) -> [String] {
+  package func names(from: NodeID, to: NodeID, at instant: Instant) -> [String] {
     named.filter { $0.isActive(at: instant) && $0.fault.obstructs(from: from, to: to) }
       .map(\.name)
   }
 
   /// The name of a fault, if it has one.
-  func name(ofEntry entry: Int) -> String? { named.first { $0.entry == entry }?.name }
+  package func name(ofEntry entry: Int) -> String? { named.first { $0.entry == entry }?.name }
 }
 
 extension StoryFaults.Member {
   /// Whether it lasts at an instant.
-  func isActive(at instant: Instant) -> Bool { begins <= instant && instant <= ends }
+  package func isActive(at instant: Instant) -> Bool { begins <= instant && instant <= ends }
 
   /// The pairs of sender and recipient among some nodes whose messages it keeps.
   func obstructedPairs(among nodes: [NodeID]) -> [(from: NodeID, to: NodeID)] {

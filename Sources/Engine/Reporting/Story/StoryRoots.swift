@@ -1,9 +1,9 @@
 import Checking
 import Determinism
-import Exploration
-import Histories
+package import Exploration
+package import Histories
 import ProtocolKit
-import Simulation
+package import Simulation
 
 /// The events at which a story begins to look back.
 struct StoryRoots {
@@ -72,7 +72,7 @@ extension RunRecord {
   /// The operations that a story follows through the system.
   ///
   /// A chain of compare-and-sets proves its violation from the first link on, and breaks at the last.
-  var toldOperations: [OperationID] {
+  package var toldOperations: [OperationID] {
     let all = evidence?.essential?.operations ?? []
     guard let culprit = evidence?.explanation?.operation else { return all }
     let last = all.suffix(4)
@@ -121,7 +121,7 @@ extension TraceEvent {
 
 extension EventKind {
   /// Whether it happens to the world and not to a node.
-  var isOfWorld: Bool {
+  package var isOfWorld: Bool {
     switch self {
     case .faultBegins, .faultEnds, .heal: true
     case .start, .deliver, .timer, .journalSynced, .journalFailed, .pauseEnds, .clockSync,

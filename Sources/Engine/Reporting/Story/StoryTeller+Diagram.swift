@@ -1,6 +1,5 @@
 import Determinism
 import Exploration
-import OrreryCapture
 import ProtocolKit
 import Simulation
 
@@ -9,7 +8,8 @@ extension StoryTeller {
   /// The most messages lost that a diagram shows one by one.
   private static let mostLosses = 8
 
-  var diagram: Diagram {
+  /// The space-time diagram of the story.
+  package var diagram: Diagram {
     let rows = withGaps(eventRows + lossRows + faultRows)
     return Diagram(
       lanes: lanes.map(\.description), rows: rows, spans: spans,
@@ -68,8 +68,8 @@ extension StoryTeller {
   }
 
   private var lossRows: [Diagram.Row] {
-    if let servers {
-      return servers.lostReplies.filter { row in
+    if let traced {
+      return traced.lostReplies.filter { row in
         [row.from, row.node].allSatisfy { name in nodes.contains { $0.description == name } }
       }
     }
@@ -88,7 +88,7 @@ extension StoryTeller {
     guard let first = slice.places.first, let last = slice.places.last else { return [] }
     let span = events[first].instant...events[last].instant
     let strike = { (member: StoryFaults.Member) -> Instant? in
-      servers?.impacts.first { $0.entry == member.entry && $0.isOfInstant }?.moment.instant
+      traced?.strikes[member.entry]?.lowerBound
     }
     let begins = faults.named.map {
       ($0, strike($0) ?? $0.begins, strike($0) == nil ? "begins" : "strikes")

@@ -1,8 +1,7 @@
 import Checking
 public import Determinism
 public import Exploration
-import Histories
-package import OrreryCapture
+package import Histories
 import ProtocolKit
 import Simulation
 
@@ -14,26 +13,15 @@ extension Story {
   public init?(
     _ record: RunRecord, ablation: (_ since: Instant) -> Ablation? = { _ in nil }
   ) {
-    self.init(record, capture: nil, ablation: ablation)
-  }
-
-  /// The same with what the programs of real servers sent, wrote and logged.
-  package init?(
-    _ record: RunRecord, capture: RunCapture?,
-    ablation: (_ since: Instant) -> Ablation? = { _ in nil },
-    checkingBy rerun: FaultCheck.Rerun? = nil
-  ) {
     guard let finding = record.outcome.finding, record.evidence != nil,
-      let teller = StoryTeller(record, capture: capture, checkingBy: rerun, ablation: ablation)
+      let teller = StoryTeller(record, ablation: ablation)
     else { return nil }
     self = teller.story(of: finding)
-    var servers: ServerStory? = teller.servers
-    servers?.retell(&self)
   }
 }
 
-/// Gathers what a story is made of.
-struct StoryTeller {
+/// Makes the sections of a story from the record of a run; each is computed only when it is asked for.
+package struct StoryTeller {
   let record: RunRecord
   let slice: CausalSlice
   let toldOperations: [OperationID]
@@ -45,31 +33,28 @@ struct StoryTeller {
   /// The messages that events of the story sent in vain.
   let losses: [StoryLoss]
   private(set) var faults: StoryFaults
-  /// Nil unless the run is one of real servers, and was captured.
-  private(set) var servers: ServerStory?
+  /// What a capture shows of the faults; nil unless the run is one of real servers, and was captured.
+  let traced: TracedFaults?
 
   /// The most nodes that a diagram has room for.
   static let mostNodes = 8
 
-  init?(
-    _ record: RunRecord, capture: RunCapture? = nil, checkingBy rerun: FaultCheck.Rerun? = nil,
-    ablation: (Instant) -> Ablation?
-  ) {
-    self.record = record
-    servers = capture.map { ServerStory(of: CapturedRun(record, capture: $0)) }
-    slice = CausalSlice(of: record, along: servers?.drawnPlaces)
+  /// Chooses the events and runs the ablation; returns nil if no event has a part in the violation.
+  init?(_ record: RunRecord, ablation: (Instant) -> Ablation?) {
+    guard let scope = StoryScope(of: record) else { return nil }
+    self.init(scope, ablation: ablation(scope.ablationStart), traced: nil)
+  }
+
+  /// Prepares the story of the events in a scope; without `traced`, it chooses the faults to name by itself.
+  package init(_ scope: StoryScope, ablation: Ablation?, traced: TracedFaults?) {
+    let (record, span): (RunRecord, ClosedRange<Instant>) = (scope.record, scope.span)
+    (self.record, self.ablation, self.traced) = (record, ablation, traced)
+    slice = scope.slice
     toldOperations = record.toldOperations
     events = record.recorder.events
-    faults = StoryFaults(record)
-    guard let first = slice.places.first, let last = slice.places.last else { return nil }
-    let span = events[first].instant...events[last].instant
-    // A fault that hit a node at the outset is tested like those that follow.
-    let begin = slice.places.first { !record.recorder.events[$0].kind.isOfWorld } ?? first
-    let isAboutAll = record.evidence?.instant == nil
-    self.ablation = ablation(isAboutAll ? .start : events[begin].instant)
-    servers?.nameFaults(given: self.ablation, checkingBy: rerun)
+    faults = traced?.faults ?? StoryFaults(record)
     let drawn: [NodeID] = Self.nodes(of: slice.places.map { record.recorder.events[$0] })
-    let all: [NodeID] = drawn + (servers?.struckNodes ?? []).filter { !drawn.contains($0) }
+    let all: [NodeID] = drawn + (traced?.struckNodes ?? []).filter { !drawn.contains($0) }
     nodes = Array(all.prefix(Self.mostNodes))
     omittedNodes = Array(all.dropFirst(Self.mostNodes))
     losses = StoryLoss.all(sentBy: slice.places.map { record.recorder.events[$0].id }, in: events)
@@ -77,12 +62,12 @@ struct StoryTeller {
         !record.world.hasHosts && !record.isUntimed
           && !slice.relevance.isOfOthers($0.message, sentBy: events[$0.sentBy.place])
       }
-    guard record.world.hasHosts else {
+    guard traced == nil else { return }
+    if record.world.hasHosts {
+      faults.nameAll(within: span, and: ablation?.blamedEntries(of: record.plan) ?? [])
+    } else {
       chooseFaults(within: span)
-      return
     }
-    faults.nameAll(within: span, and: self.ablation?.blamedEntries(of: record.plan) ?? [])
-    faults = servers?.faults ?? faults
   }
 
   private mutating func chooseFaults(within span: ClosedRange<Instant>) {
@@ -107,23 +92,39 @@ struct StoryTeller {
     }
   }
 
+  /// The story as the events alone tell it.
   func story(of finding: Finding) -> Story {
-    let verdict = StoryVerdict(record)
-    return Story(
-      headline: namingClients(verdict.headline), property: finding.property, key: verdict.key,
-      clients: observations, happened: steps,
-      why: verdict.reasons.map(namingClients), needed: needed,
-      faults: faults.named.map(faultLine), diagram: diagram, is_cut: slice.isCut,
-      roles: roles, cycle: cycle)
+    Story(
+      headline: headline, property: finding.property, key: key, clients: observations,
+      happened: steps, why: reasons, needed: needed, faults: faultLines, diagram: diagram,
+      is_cut: isCut, roles: roles, cycle: cycle)
   }
 
-  private var roles: [Story.Role] {
+  /// What is wrong, in one sentence.
+  package var headline: String { namingClients(StoryVerdict(record).headline) }
+  /// Why it is wrong, in sentences.
+  package var reasons: [String] { StoryVerdict(record).reasons.map(namingClients) }
+  /// The object that the operations are about, if they are about one.
+  package var key: String? { StoryVerdict(record).key }
+  /// Whether the causes go further back than the story does.
+  package var isCut: Bool { slice.isCut }
+  /// The steps of the story as the events alone tell them.
+  package var eventSteps: [Story.Step] { steps }
+
+  /// The operations on which the verdict rests, each with what its client saw.
+  package var clients: [(operation: OperationID, seen: Story.Observation)] {
+    zip(observedOperations, observations).map { ($0, $1) }
+  }
+
+  /// The roles that have nodes.
+  package var roles: [Story.Role] {
     record.world.cluster.roles.filter { !$0.nodes.isEmpty }.map {
       Story.Role(name: $0.name, nodes: $0.nodes.map(\.description))
     }
   }
 
-  private var cycle: [Story.Dependency]? {
+  /// The dependency cycle that shows an isolation anomaly, if there is one.
+  package var cycle: [Story.Dependency]? {
     let (edges, observed): ([CycleEdge], [OperationID]) = (record.cycle, observedOperations)
     let cycle: [Story.Dependency] = edges.compactMap { edge in
       observed.firstIndex(of: edge.source).map {
@@ -135,11 +136,19 @@ struct StoryTeller {
     return cycle.isEmpty ? nil : cycle
   }
 
-  private func faultLine(_ member: StoryFaults.Member) -> Story.FaultLine {
-    Story.FaultLine(
-      name: member.name, text: "\(member.fault)",
-      begins_ns: member.begins.nanosecondsSinceStart,
-      ends_ns: member.ends.nanosecondsSinceStart, entry: member.entry)
+  /// The legend of the named faults.
+  package var faultLines: [Story.FaultLine] {
+    faults.named.map { member in
+      let strike: ClosedRange<Instant>? = traced?.strikes[member.entry]
+      let end: Instant = strike?.upperBound ?? member.ends
+      return Story.FaultLine(
+        name: member.name, text: "\(member.fault)",
+        begins_ns: (strike?.lowerBound ?? member.begins).nanosecondsSinceStart,
+        // A run of real servers may end long before its faults would.
+        ends_ns: (traced == nil ? end : min(end, events.last?.instant ?? .start))
+          .nanosecondsSinceStart,
+        entry: member.entry)
+    }
   }
 }
 

@@ -6,7 +6,7 @@ import Simulation
 import Terminal
 
 /// How operations, faults and times are put into words.
-enum StoryWords {
+package enum StoryWords {
   /// An instant in nanoseconds, with the unit that suits it.
   static func time(_ ns: UInt64) -> String { TimeScale(upTo: ns).time(ns) }
 
@@ -14,7 +14,7 @@ enum StoryWords {
   static func time(_ instant: Instant) -> String { time(instant.nanosecondsSinceStart) }
 
   /// A number with what it counts.
-  static func count(_ number: Int, noun: String, plural: String? = nil) -> String {
+  package static func count(_ number: Int, noun: String, plural: String? = nil) -> String {
     number == 1 ? "1 \(noun)" : "\(number) \(plural ?? noun + "s")"
   }
 
@@ -37,7 +37,7 @@ enum StoryWords {
   }
 
   /// A text as a sentence: with a capital letter, unless it begins with a name, and a full stop.
-  static func sentence(_ text: String) -> String {
+  package static func sentence(_ text: String) -> String {
     let first = text.prefix { $0 != " " }
     let isName = first.contains { $0.isNumber || $0 == "/" }
     let start = isName ? text : text.prefix(1).uppercased() + text.dropFirst()

@@ -1,14 +1,14 @@
 /// The unit in which instants are written: milliseconds, or seconds once those would have five digits.
 ///
 /// Both keep a tenth of a millisecond, so that a request and its reply have different times late in a run too.
-struct TimeScale {
+package struct TimeScale {
   private static let firstInSeconds: UInt64 = 10_000_000_000
   private static let firstInMinutes: UInt64 = 120_000_000_000
 
   let isInSeconds: Bool
 
   /// The scale for instants up to this one, in nanoseconds.
-  init(upTo latest: UInt64) { isInSeconds = latest >= Self.firstInSeconds }
+  package init(upTo latest: UInt64) { isInSeconds = latest >= Self.firstInSeconds }
 
   var unit: String { isInSeconds ? "s" : "ms" }
 
@@ -20,10 +20,10 @@ struct TimeScale {
   }
 
   /// An instant with its unit.
-  func time(_ ns: UInt64) -> String { "\(number(of: ns)) \(unit)" }
+  package func time(_ ns: UInt64) -> String { "\(number(of: ns)) \(unit)" }
 
   /// A length of time, with less precision the longer it is.
-  static func duration(_ ns: UInt64) -> String {
+  package static func duration(_ ns: UInt64) -> String {
     guard ns >= firstInSeconds else { return TimeScale(upTo: ns).time(ns) }
     guard ns >= firstInMinutes else {
       let tenths: UInt64 = (ns + 50_000_000) / 100_000_000

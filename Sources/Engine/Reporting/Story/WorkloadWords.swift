@@ -5,7 +5,7 @@ import Histories
 
 /// Why an anomaly in a workload of external programs is wrong, and how much it has cost.
 struct WorkloadWords {
-  /// By property and, where kinds differ, by kind.
+  /// The promise that each anomaly breaks, keyed by property, by kind, or by both.
   private static let promises: [String: String] = [
     "lost": "An acknowledged write must be durable, and no client has removed this one.",
     "duplicated":
@@ -47,7 +47,7 @@ struct WorkloadWords {
 
   let record: RunRecord
 
-  /// Nil for a property of some other workload.
+  /// The promise that the run's finding breaks; nil if its property is not one of these workloads.
   var promise: String? {
     guard let finding = record.outcome.finding else { return nil }
     return ["\(finding.property) \(finding.kind)", finding.property, finding.kind].lazy
@@ -69,7 +69,7 @@ struct WorkloadWords {
         return [operation.result ?? .none]
       })
     let adds: [Operation] = all.filter {
-      Datum.adders.contains($0.invocation.function)
+      Operation.addingFunctions.contains($0.invocation.function)
         && $0.completedAt ?? .max < read?.invokedAt ?? .max
     }
     let times: [Instant] = adds.filter { !seen.contains($0.written) }.compactMap(\.completionTime)

@@ -1,3 +1,4 @@
+import Reporting
 import Determinism
 import Exploration
 import OrreryCapture
@@ -6,7 +7,23 @@ import Simulation
 
 /// What a failing node does with its connections after the fault, and what it no longer does.
 struct ClientConduct: Mechanism {
-  /// Requests whose effect ends with their connection or session.
+  /// How many first words may be the verb; a decoder may put a channel or an ID before it.
+  private static let verbWords: Int = 2
+  /// For how many failing servers the last requests are listed.
+  private static let mostNodes: Int = 2
+  /// How many requests are listed below one fact.
+  private static let mostExamples: Int = 3
+  /// How many different replies to a reconnecting client are listed.
+  private static let mostGreetings: Int = 2
+  /// How many characters at the beginning of a request are searched for its verb.
+  private static let verbLength: Int = 60
+  /// How often a refusal or a request must occur to count as a pattern, and not as an accident.
+  private static let fewestRepeats: Int = 3
+  /// How many of the last connections or requests are examined, which bounds the work for a long retry loop.
+  private static let mostExamined: Int = 200
+  /// Linux's number for `ECONNREFUSED`.
+  private static let connectionRefused: Int32 = 111
+  /// The verbs of requests whose effect ends with their connection or session, in Redis, PostgreSQL, AMQP and NATS.
   private static let subscriptions: [String] = [
     "subscribe", "psubscribe", "listen", "basic.consume", "sub",
   ]
@@ -18,46 +35,52 @@ struct ClientConduct: Mechanism {
     guard run.record.outcome.finding?.property != "no-leak" else {
       return nodes.prefix(1).compactMap(breakages)
     }
-    guard story.failure.isSilence else {
+    guard story.failure.isLiveness else {
       let isAboutServers: Bool =
         story.trail == nil && story.clue == nil && nodes.allSatisfy(run.isServer)
-      return isAboutServers ? nodes.prefix(2).compactMap(lastExchanges) : []
+      return isAboutServers ? nodes.prefix(Self.mostNodes).compactMap(lastExchanges) : []
     }
     let lost: [Story.Link] = run.requests.indices.compactMap {
       lostSubscription(of: $0) ?? closedPort(of: $0)
     }
     // The steps tell of the request on which a driver hangs, and its later traffic is a stand-in's.
     let isTold: Bool =
-      story.failure.hungCall != nil && story.failure.waits.first?.stalls.first?.setback != nil
+      story.failure.hungCall != nil
+      && story.failure.waits.first?.stuckConnections.first?.failedExchange != nil
     guard !isTold else { return Array(lost.prefix(1)) }
     return lost.prefix(1)
       + nodes.prefix(1).flatMap { [connections(of: $0), routine(of: $0) ?? lastExchanges(of: $0)] }
       .compactMap(\.self)
   }
 
-  /// When the trouble began.
+  /// When the trouble began: at the deciding fault, or else at the last success.
   private var onset: Moment {
     story.named.first?.impact.moment ?? story.failure.lastSuccess?.begins ?? .boot
   }
 
-  /// Until when the failing process is known to have lived.
+  /// The last moment at which the failing process is known to have been alive.
   private var end: Moment { story.failure.waits.first?.survey.moment ?? story.end }
 
+  /// The TCP connections that a node opened before `end`.
   private func flows(of node: Int) -> [CapturedFlow] {
     run.capture.flows.filter {
       $0.key.client == node && $0.key.token != nil && $0.history.opened < end
     }
   }
 
+  /// Whether a connection was still open at `end`.
   private func isOpen(_ flow: CapturedFlow) -> Bool {
     flow.history.end?.moment ?? end >= end && end.instant <= run.life(of: flow).upperBound
   }
 
+  /// The fact that a node subscribed on a connection that has since ended, and never subscribed again.
   private func lostSubscription(of node: Int) -> Story.Link? {
     let all: [CapturedMessage] = run.requests[node].filter { request in
       request.sent < end
-        && request.text.prefix(60).lowercased().split(separator: " ").prefix(2)
-          .contains { Self.subscriptions.contains(String($0)) }
+        && request.text.prefix(Self.verbLength).lowercased().split(separator: " ").prefix(
+          Self.verbWords
+        )
+        .contains { Self.subscriptions.contains(String($0)) }
     }
     guard let last = all.last, !all.contains(where: { isOpen(run.capture.flows[$0.flow]) }),
       let close = run.capture.flows[last.flow].history.end?.moment
@@ -69,19 +92,19 @@ struct ClientConduct: Mechanism {
     let greetings: [Step] = later.compactMap {
       run.messages(on: $0).first { $0.reply?.received != nil }
     }
-    .filter { $0.role == .ordinary }.grouped { $0.reply?.text }.prefix(2)
-    .map { ($0[0].sent, "connects anew, with \($0[0].exchange(to: ServerStory.quote))") }
+    .filter { $0.role == .ordinary }.grouped { $0.reply?.text }.prefix(Self.mostGreetings)
+    .map { ($0[0].sent, "connects anew, with \($0[0].exchange(to: QuoteLength.full))") }
     let count: String = StoryWords.count(later.count, noun: "later connection")
     return link(
       "\(NodeID(node)) never renews its subscription"
         + (later.isEmpty ? "" : ", on any of \(count)"),
       events: [
-        (last.sent, "sends \(last.quoted(to: 60)) for the last time"),
+        (last.sent, "sends \(last.quoted(to: QuoteLength.inSentence)) for the last time"),
         (close, "that connection ends"),
       ] + greetings)
   }
 
-  /// A server that runs, and has stopped listening on a port that it once served.
+  /// The fact that a running server has stopped listening on a port that it once served.
   private func closedPort(of node: Int) -> Story.Link? {
     guard let state = run.capture.states.last(where: { $0.node == node && $0.moment < end }),
       state.state == .ready
@@ -94,11 +117,13 @@ struct ClientConduct: Mechanism {
         let served = flows.lastIndex(where: { run.messages(on: $0).contains { $0.received != nil } }
         )
       else { continue }
-      let refused: [Moment] = flows[served...].filter { $0.history.end?.error == 111 }.map(
+      let refused: [Moment] = flows[served...].filter {
+        $0.history.end?.error == Self.connectionRefused
+      }.map(
         \.history.opened
       )
       .filter { state.moment < $0 }
-      guard refused.count > 2 else { continue }
+      guard refused.count >= Self.fewestRepeats else { continue }
       return link(
         "\(NodeID(node)) runs, but no longer listens on port \(flows[0].key.ports[1]): connections to it get "
           + "ECONNREFUSED\(story.repeats(refused))")
@@ -106,7 +131,7 @@ struct ClientConduct: Mechanism {
     return nil
   }
 
-  /// Whether it reconnects, and how its last connections end.
+  /// The fact of whether a node reconnects after the fault, with the last requests on its connections.
   private func connections(of node: Int) -> Story.Link? {
     let all: [CapturedFlow] = flows(of: node)
     guard let newest = all.last else { return nil }
@@ -141,9 +166,10 @@ struct ClientConduct: Mechanism {
         + "It had \(StoryWords.count(before, noun: "connection")) open "
         + "at \(time(onset)), and has \(all.count(where: isOpen)) at \(time(end))"
         + (lines.isEmpty ? "" : ". Their last requests"),
-      events: lines.sorted { $0.moment < $1.moment }.suffix(3))
+      events: lines.sorted { $0.moment < $1.moment }.suffix(Self.mostExamples))
   }
 
+  /// The last request on a connection, and what became of that connection.
   private func lastWords(on flow: CapturedFlow) -> Step? {
     guard
       let last = run.messages(on: flow).last(where: {
@@ -156,14 +182,18 @@ struct ClientConduct: Mechanism {
       : flow.history.end.map {
         "it \($0.error == 0 ? "is closed" : "breaks") at \(time($0.moment))"
       } ?? "its process ends"
-    return (last.sent, "\(last.exchange(to: 60)); \(fate)")
+    return (last.sent, "\(last.exchange(to: QuoteLength.inSentence)); \(fate)")
   }
 
+  /// For a leak of sockets, how many of a node's connections each kind of fault broke.
+  ///
   /// A leak adds up over many faults, of which the deciding one only crosses the threshold.
   private func breakages(of node: Int) -> Story.Link? {
     let earlier: [Impact] = story.earlier
-    let causes: [[Impact]] = story.failure.setbacks.grouped { $0.flow.number }.suffix(200)
-      .compactMap { $0.last?.culprit(among: earlier) }.grouped { "\($0.kind)" }
+    let causes: [[Impact]] = story.failure.failedExchanges.grouped { $0.flow.number }.suffix(
+      Self.mostExamined
+    )
+    .compactMap { $0.last?.culprit(among: earlier) }.grouped { "\($0.kind)" }
     guard !causes.isEmpty else { return nil }
     let counts: [String] = causes.map { "\($0.count) by \($0[0].kind)" }
     return link(
@@ -172,35 +202,35 @@ struct ClientConduct: Mechanism {
     )
   }
 
-  /// What it still sends once all faults are over.
+  /// The fact that a node keeps repeating some requests once all faults are over.
   private func routine(of node: Int) -> Story.Link? {
     let calm: Instant = story.earlier.map(\.period.upperBound).filter { $0 < end.instant }
       .reduce(story.failure.period.lowerBound, max)
     let loops: [[CapturedMessage]] = run.requests[node].filter {
       calm < $0.sent.instant && $0.sent < end
     }
-    .grouped { "\($0.shape) \($0.reply?.shape ?? "")" }.filter { $0.count > 2 }
+    .grouped { "\($0.shape) \($0.reply?.shape ?? "")" }.filter { $0.count >= Self.fewestRepeats }
     guard !loops.isEmpty else { return nil }
     return link(
       "after the last fault, \(NodeID(node)) keeps repeating",
-      events: loops.sorted { $0.count > $1.count }.prefix(3).map {
-        ($0[0].sent, $0[0].exchange(to: 70) + story.repeats($0.map(\.sent)))
+      events: loops.sorted { $0.count > $1.count }.prefix(Self.mostExamples).map {
+        ($0[0].sent, $0[0].exchange(to: QuoteLength.listed) + story.repeats($0.map(\.sent)))
       })
   }
 
-  /// What a server that exits, or acts wrongly, has last heard from the servers that it depends on.
+  /// The last distinct requests that a server sent to others before it exited or acted wrongly, with their replies.
   private func lastExchanges(of node: Int) -> Story.Link? {
     let end: Moment =
-      story.failure.isSilence ? end : story.calls.last { $0.node == node }?.begins ?? story.end
+      story.failure.isLiveness ? end : story.calls.last { $0.node == node }?.begins ?? story.end
     let recent: [CapturedMessage] = run.requests[node].filter {
       $0.sent < end && $0.role == .ordinary
-    }.suffix(200)
+    }.suffix(Self.mostExamined)
     let last: [CapturedMessage] = recent.reversed().grouped {
       "\($0.shape) \($0.reply?.shape ?? "")"
-    }.prefix(3).map { $0[0] }
+    }.prefix(Self.mostExamples).map { $0[0] }
     guard !last.isEmpty else { return nil }
     return link(
       "the last distinct requests of \(NodeID(node)) before \(time(end))",
-      events: last.map { ($0.sent, $0.exchange(to: ServerStory.quote)) })
+      events: last.map { ($0.sent, $0.exchange(to: QuoteLength.full)) })
   }
 }

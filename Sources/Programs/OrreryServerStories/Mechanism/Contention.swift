@@ -1,19 +1,31 @@
+import Reporting
 import Determinism
 import Exploration
 import OrreryCapture
 import ProtocolKit
 
-/// What a stuck client waits for at its server, and who has put that there: the holder of a lock, or a wait cycle.
+/// Finds what a stuck client waits for at its server, and who put it there: the holder of a lock, or a cycle of waits.
 ///
-/// It follows the name in a client's last request back to the exchange that introduced or last took that name.
+/// It follows the key in a client's last request back to the exchange that created or last acquired that key.
 struct Contention: Mechanism {
+  /// How many characters of a key's end are quoted; a lock's znode ends in its sequence number.
+  private static let nameLength: Int = 24
+  /// How many requests are listed below the fact.
+  private static let mostEvents: Int = 8
+  /// A test that fails this long after its last watch has probably timed out waiting.
+  private static let longWatch: Nanoseconds = .seconds(10)
+  /// A listing counts as polling only if it is among this many of a client's last requests.
+  private static let recentRequests: Int = 8
+  /// How many further requests of the holder are shown, to reveal why it does not release.
+  private static let ownerRequests: Int = 5
+  /// How many waits are followed from one client to the next; the fact names each in one sentence.
   private static let longestChain: Int = 4
 
   let story: ServerStory
 
   var links: [Story.Link] {
-    guard let node = story.failure.nodes.first, story.failure.isSilence || hasTimedOut(node),
-      story.failure.waits.allSatisfy({ $0.stalls.allSatisfy { !$0.flow.isDropped } })
+    guard let node = story.failure.nodes.first, story.failure.isLiveness || hasTimedOut(node),
+      story.failure.waits.allSatisfy({ $0.stuckConnections.allSatisfy { !$0.flow.isDropped } })
     else { return [] }
     let end: Moment = story.failure.waits.first?.survey.moment ?? story.end
     var (wait, events, chain): (CapturedMessage?, [Step], [String]) = (
@@ -28,38 +40,45 @@ struct Contention: Mechanism {
       let (waiter, owner): (NodeID, NodeID) = (NodeID(request.sender), NodeID(origin.sender))
       let isUnread: Bool = origin.reply?.received == nil
       chain.append(
-        "\(waiter) waits on `\(name.suffix(24))`, which comes from "
+        "\(waiter) waits on `\(name.suffix(Self.nameLength))`, which comes from "
           + (waiter == owner ? "a request of its own" : "a request of \(owner)")
           + (isUnread ? " whose reply it never read" : ""))
       events += [origin, request].map { ($0.sent, story.words(for: $0)) }
       let next: CapturedMessage? = self.wait(
         among: run.requests[origin.sender].filter { origin.sent < $0.sent && $0.sent < end })
       wait = isUnread || next?.isWatch != true ? nil : next
-      if wait == nil { events += sequel(of: origin) }
+      if wait == nil { events += followUp(of: origin) }
     }
     guard !chain.isEmpty else { return [] }
     let cycle: String =
       wait.map { known.contains($0.sent.serial) && chain.count > 1 } == true
       ? ". That is a cycle" : ""
     let lines: [Step] = events.grouped { [$0.moment.event, $0.moment.serial] }.map { $0[0] }
-    return [link(chain.joined(separator: "; ") + cycle, events: lines.suffix(8))]
+    return [link(chain.joined(separator: "; ") + cycle, events: lines.suffix(Self.mostEvents))]
   }
 
-  /// Whether a test that has failed had been watching something for long.
+  /// Whether a failed test had been watching a key for so long that it probably ran into a timeout.
   private func hasTimedOut(_ node: Int) -> Bool {
     guard story.calls.isEmpty, let watch = run.requests[node].last(where: \.isWatch) else {
       return false
     }
-    return watch.sent.instant + .seconds(10) < story.end.instant
+    return watch.sent.instant + Self.longWatch < story.end.instant
   }
 
+  /// The request by which a client waits: its last answered watch, a recent listing of a lock, or its last request with
+  /// a key.
   private func wait(among requests: [CapturedMessage]) -> CapturedMessage? {
-    requests.last { $0.isWatch && $0.reply?.received != nil } ?? requests.suffix(8).last {
+    requests.last { $0.isWatch && $0.reply?.received != nil } ?? requests.suffix(
+      Self.recentRequests
+    ).last {
       $0.firstChild != nil
     } ?? requests.last { $0.subject != nil }
   }
 
-  /// The request that a name first answered; or else the last like the waiting one that was answered otherwise.
+  /// The request that created or acquired what another request waits on.
+  ///
+  /// That is the request whose reply first had the name. Failing that, it is the last request like the waiting one that
+  /// got a different reply, such as the `SET NX` that took a lock.
   private func origin(of name: Substring, before request: CapturedMessage) -> CapturedMessage? {
     guard let refusal = request.reply, refusal.received != nil, !refusal.isError else { return nil }
     let bytes: [UInt8] = Array(name.utf8)
@@ -80,23 +99,26 @@ struct Contention: Mechanism {
     }
   }
 
-  /// What the owner sent next.
-  private func sequel(of origin: CapturedMessage) -> [Step] {
-    run.requests[origin.sender].lazy.filter { origin.sent < $0.sent }.prefix(5)
+  /// The next requests of the client that holds what the others wait on.
+  private func followUp(of origin: CapturedMessage) -> [Step] {
+    run.requests[origin.sender].lazy.filter { origin.sent < $0.sent }.prefix(Self.ownerRequests)
       .map { ($0.sent, story.words(for: $0)) }
   }
 }
 
 extension CapturedMessage {
+  /// Whether the request sets a ZooKeeper watch.
   fileprivate var isWatch: Bool { text.hasSuffix(" watch") }
 
-  /// The oldest znode in the reply to a listing, which holds a lock that its contenders poll.
+  /// For a ZooKeeper listing, the oldest child in its reply.
+  ///
+  /// That znode holds the lock which the other clients poll.
   fileprivate var firstChild: Substring? {
     guard text.hasPrefix("getChildren ") else { return nil }
     return reply?.text.split(separator: " ").dropFirst(2).first
   }
 
-  /// The key that it is about, or the last part of its path; nil unless it is decoded.
+  /// The key that the request is about, or the last part of its path; nil if the request is not decoded.
   fileprivate var subject: Substring? {
     guard role == .ordinary else { return nil }
     let words: [Substring] = text.prefix(400).split(separator: " ")

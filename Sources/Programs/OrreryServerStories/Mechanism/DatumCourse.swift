@@ -1,29 +1,57 @@
+import Reporting
 import Determinism
 import Exploration
 import Histories
 import OrreryCapture
 import ProtocolKit
 
-/// How a lost or duplicated job or message fared, beside its neighbours that came through.
+/// Lists the stages that a lost or duplicated job or message went through, and compares them with those of healthy
+/// ones.
 struct DatumCourse: Mechanism {
-  /// Something that happened to a datum; `kind` is the same for the same stage of another.
+  /// How many missing stages, unusual stages, acknowledgements or requests after a restart are taken.
+  private static let mostExamples: Int = 3
+  /// Data that were written less than this long before the lost one may have shared its fate, so they are compared
+  /// last.
+  private static let healthyDistance: Nanoseconds = .seconds(1)
+  /// How many of the first stages, and of the first repeats of one stage, are kept.
+  ///
+  /// Two show that it repeats.
+  private static let firstStages: Int = 2
+  /// How many reports are preferred: a start and an end for each of two executions.
+  private static let mostReports: Int = 4
+  /// How many further commands of a pipeline are named.
+  private static let mostPipelined: Int = 4
+  /// How many of a restarted worker's first messages count as its recovery.
+  private static let messagesAfterRestart: Int = 50
+
+  /// One thing that happened to a datum: a message carried it, or a worker reported on it.
   private struct Stage {
+    /// A key that is equal for the same stage of another datum.
     let kind: String
     let node: Int
     let moment: Moment
     let text: String
+    /// Whether the stage is a worker's report, such as the start of a job, and not a message.
     let isReport: Bool
+    /// The first words of the stage's message, which stand for it in a pipeline; empty for a report.
+    var shape: String = ""
+    /// The parts of the stage's messages that the story quotes.
+    var quotes: [String] = []
   }
 
+  /// How many healthy data are compared.
+  ///
+  /// A stage counts as usual only if all of them went through it.
   private static let neighbours: Int = 3
+  /// How many stages are listed.
   private static let mostLines: Int = 8
-  /// How soon a consumer answers a delivery, unless it waits for its work.
-  private static let prompt: Int64 = 100_000_000
+  /// How soon a consumer acknowledges a delivery, if it does not wait for its work to finish.
+  private static let prompt: Nanoseconds = .milliseconds(100)
 
   let story: ServerStory
 
   var links: [Story.Link] {
-    guard let datum = story.trail?.datum, !story.failure.isSilence,
+    guard let datum = story.trail?.datum, !story.failure.isLiveness,
       ["submit", "enqueue"].contains(datum.call.function) || run.isAboutDuplicate
     else { return [] }
     let models: [(name: String, stages: [Stage])] = healthy(near: datum.call).map {
@@ -34,8 +62,8 @@ struct DatumCourse: Mechanism {
       models.allSatisfy { $0.stages.contains { $0.kind == stage.kind } }
     }
     let own: [Stage] = stages(of: datum).filter { stage in
-      !datum.isFaint || stage.isReport || usual.contains { $0.kind == stage.kind }
-        || TestClue.names(datum.name, in: stage.text)
+      !datum.hasOnlyDigits || stage.isReport || usual.contains { $0.kind == stage.kind }
+        || stage.quotes.contains(where: datum.mention.isIn)
     }
     guard let last = own.last else { return [] }
     let ending: String = run.isAboutDuplicate ? "" : ", after which no message is seen to carry it"
@@ -47,12 +75,12 @@ struct DatumCourse: Mechanism {
     let contrast: [Story.Link] = models.prefix(missing.isEmpty ? 0 : 1).map { model in
       link(
         "\(datum.name) never reaches these stages, which \(model.name) went through",
-        events: missing.prefix(3).map { ($0.moment, $0.text) })
+        events: missing.prefix(Self.mostExamples).map { ($0.moment, $0.text) })
     }
-    return [course] + contrast + sequel(of: datum, after: last)
+    return [course] + contrast + followUp(of: datum, after: last)
   }
 
-  /// The nearest data that were written once and, if they are jobs, ran once.
+  /// The data nearest to an operation whose writes succeeded and which, if they are jobs, ran exactly once.
   private func healthy(near call: CapturedRun.Call) -> [Datum] {
     var reports: [Value: [String]] = [:]
     for report in run.calls where run.isServer(report.node) {
@@ -65,7 +93,7 @@ struct DatumCourse: Mechanism {
     }
     // Those just before it may have shared its fate.
     let earlier: [CapturedRun.Call] = all.filter {
-      $0.begins.instant + .seconds(1) < call.begins.instant
+      $0.begins.instant + Self.healthyDistance < call.begins.instant
     }
     let ordered =
       Array(earlier.reversed()) + Array(all.suffix(all.count - earlier.count).reversed())
@@ -73,6 +101,7 @@ struct DatumCourse: Mechanism {
       .compactMap { Datum(writtenBy: $0, in: run) }
   }
 
+  /// Everything that happened to a datum, in order.
   private func stages(of datum: Datum) -> [Stage] {
     let carriers: [CapturedMessage] = run.capture.messages.filter {
       datum.call.begins < $0.sent && ($0 === datum.carrier || datum.isIn($0))
@@ -86,7 +115,7 @@ struct DatumCourse: Mechanism {
         node: first.isRequest ? first.sender : first.recipient,
         moment: message.sent,
         text: message === first ? words(for: first) : words(forReply: message),
-        isReport: false)
+        isReport: false, shape: first.shape, quotes: quotes(of: message))
     }
     let reports: [Stage] = run.calls.filter {
       run.isServer($0.node) && $0.operation.invocation.key == datum.call.operation.written
@@ -96,36 +125,40 @@ struct DatumCourse: Mechanism {
     return (messages + reports).sorted { $0.moment < $1.moment }
   }
 
-  /// The acknowledgements of a message that a broker has pushed, which name it only by a tag.
+  /// The acknowledgements of a message that a broker has pushed.
+  ///
+  /// They name it only by a tag, so they are found by time.
   private func answers(to message: CapturedMessage) -> [CapturedMessage] {
     guard message.role == .oneWay, !message.isRequest, let received = message.received else {
       return []
     }
     return run.messages(on: run.capture.flows[message.flow]).lazy
       .filter {
-        received < $0.sent && $0.sent.time - received.time < Self.prompt && $0.role == .oneWay
+        received < $0.sent && $0.sent.elapsed(since: received) < Self.prompt && $0.role == .oneWay
       }
-      .prefix(3).prefix { $0.shape != message.shape }.map(\.self)
+      .prefix(Self.mostExamples).prefix { $0.shape != message.shape }.map(\.self)
   }
 
-  /// A pipeline is one line; of many lines, the reports and what is unusual are kept, and then the outermost.
+  /// The stages to list, with one line for a pipeline.
+  ///
+  /// Reports, the first and last stages and unusual ones are preferred.
   private func lines(of stages: [Stage], beside usual: [Stage]) -> [Step] {
     let isUsual = { (stage: Stage) -> Bool in usual.contains { $0.kind == stage.kind } }
     let folded: [Stage] = stages.grouped { "\($0.kind) \($0.node)" }.flatMap {
-      $0.prefix(2) + $0.dropFirst(2).suffix(1)
+      $0.prefix(Self.firstStages) + $0.dropFirst(Self.firstStages).suffix(1)
     }
     let batches: [[Stage]] = folded.sorted { $0.moment < $1.moment }.grouped {
       [$0.moment.event, $0.moment.serial]
     }
-    var ranked: [[Stage]] = Array(batches.filter { $0[0].isReport }.prefix(4))
-    ranked += batches.prefix(2)
+    var ranked: [[Stage]] = Array(batches.filter { $0[0].isReport }.prefix(Self.mostReports))
+    ranked += batches.prefix(Self.firstStages)
     ranked += batches.suffix(1)
-    ranked += batches.filter { !$0.allSatisfy(isUsual) }.prefix(3)
+    ranked += batches.filter { !$0.allSatisfy(isUsual) }.prefix(Self.mostExamples)
     ranked += batches.reversed()
     return ranked.grouped { [$0[0].moment.event, $0[0].moment.serial] }.prefix(Self.mostLines).map {
       group in
-      let rest: [String] = group[0].dropFirst().prefix(4).map {
-        "`\($0.kind.drop { $0 != " " }.dropFirst())`"
+      let rest: [String] = group[0].dropFirst().prefix(Self.mostPipelined).map {
+        "`\($0.shape)`"
       }
       return (
         group[0][0].moment, group[0][0].text + (rest.isEmpty ? "" : ", with \(Sentence.list(rest))")
@@ -133,11 +166,12 @@ struct DatumCourse: Mechanism {
     }
   }
 
+  /// A step for the deciding fault, to be listed among the stages.
   private var faults: [Step] {
     story.named.prefix(1).map(\.impact).map { impact in
       let nodes: [String] = impact.isOfConnections ? [] : impact.nodes.map { "\(NodeID($0))" }
       return (
-        story.telling(hitOf: impact).flatMap { impact.isOfInstant ? $0.moment : nil }
+        story.shownHit(of: impact).flatMap { impact.isOfInstant ? $0.moment : nil }
           ?? impact.moment,
         "\(title(of: impact)): \(impact.kind)"
           + (nodes.isEmpty ? "" : " of \(Sentence.list(nodes))")
@@ -145,8 +179,8 @@ struct DatumCourse: Mechanism {
     }
   }
 
-  /// That the workers went on without it.
-  private func sequel(of datum: Datum, after last: Stage) -> [Story.Link] {
+  /// The fact that the workers went on to finish later jobs without the lost one, even after a restart.
+  private func followUp(of datum: Datum, after last: Stage) -> [Story.Link] {
     guard datum.call.function == "submit" else { return [] }
     let since: Moment = max(last.moment, story.named.first?.impact.moment ?? last.moment)
     let count: Int = run.calls.count { $0.function == "done" && since < $0.begins }
@@ -161,7 +195,9 @@ struct DatumCourse: Mechanism {
     let recovery: [Step] = run.capture.messages.lazy.filter {
       start < $0.sent && [$0.sender, $0.recipient].contains(last.node) && $0.request == nil
         && $0.role != .handshake && $0.received != nil
-    }.prefix(50).grouped(by: \.shape).prefix(3).map { ($0[0].sent, words(for: $0[0])) }
+    }.prefix(Self.messagesAfterRestart).grouped(by: \.shape).prefix(Self.mostExamples).map {
+      ($0[0].sent, words(for: $0[0]))
+    }
     return [
       link(
         "\(rest). \(NodeID(last.node)), which had it last, starts anew at \(time(start))",
@@ -169,14 +205,30 @@ struct DatumCourse: Mechanism {
     ]
   }
 
-  /// A blocking pop is answered long after it was sent.
+  /// What the story quotes of a message and of the other half of its exchange.
+  private func quotes(of message: CapturedMessage) -> [String] {
+    guard message.request == nil else {
+      return [
+        message.initiative.quoted(to: QuoteLength.beforeReply),
+        message.quoted(to: QuoteLength.listed),
+      ]
+    }
+    let reply: CapturedMessage? = message.received == nil ? nil : message.reply
+    return [
+      ([message] + [reply].compactMap(\.self)).map { $0.quoted(to: QuoteLength.listed) }.joined(
+        separator: " -> ")
+    ]
+  }
+
+  /// A clause about a reply, for a step at its own time, since a blocking pop is answered long after it was sent.
   private func words(forReply reply: CapturedMessage) -> String {
-    "\(NodeID(reply.sender)) answers \(reply.initiative.quoted(to: 50)) of \(reply.address) with "
-      + reply.quoted(to: 70)
+    "\(NodeID(reply.sender)) answers \(reply.initiative.quoted(to: QuoteLength.beforeReply)) of \(reply.address) with "
+      + reply.quoted(to: QuoteLength.listed)
       + (reply.received == nil ? ", which \(reply.address) never reads" : "")
   }
 
+  /// A clause about a request and its reply.
   private func words(for message: CapturedMessage) -> String {
-    "\(NodeID(message.sender)) sends \(message.address) \(message.exchange(to: 70))"
+    "\(NodeID(message.sender)) sends \(message.address) \(message.exchange(to: QuoteLength.listed))"
   }
 }

@@ -1,3 +1,4 @@
+import Reporting
 import OrreryCapture
 
 /// Consecutive operations on one file that are told in one line, such as many writes and their sync.
@@ -9,9 +10,10 @@ struct FileActivity {
   private var endsWithSync: Bool = false
 
   var moment: Moment { operations[0].moment }
+  /// Whether a power loss undid any of the operations.
   var isLost: Bool { operations.contains { $0.loss != nil } }
 
-  /// Whether it may take the place of older data.
+  /// Whether the activity renames, removes or resizes a file, and so may destroy older data.
   var discards: Bool {
     switch operations[0].kind {
     case .rename, .remove, .resize: true
@@ -19,15 +21,17 @@ struct FileActivity {
     }
   }
 
-  /// Only a sync that a power loss cuts short has a line for its beginning.
+  /// Merges a disk's operations into activities, leaving out scratch files.
+  ///
+  /// The beginning of a sync is kept only if `untilPowerLoss` is set and that sync never finished.
   static func all(in operations: ArraySlice<Operation>, untilPowerLoss: Bool = false)
     -> [FileActivity]
   {
     var all: [FileActivity] = []
-    for (place, operation) in zip(operations.indices, operations) where !operation.isScratch {
+    for (index, operation) in zip(operations.indices, operations) where !operation.isScratch {
       if operation.kind == .beginSync,
         !untilPowerLoss
-          || operations[(place + 1)...].contains(where: { $0.name == operation.name && $0.endsSync }
+          || operations[(index + 1)...].contains(where: { $0.name == operation.name && $0.endsSync }
           )
       {
         continue
@@ -39,6 +43,7 @@ struct FileActivity {
     return all
   }
 
+  /// Adds the next operation to this activity if it continues it, and returns whether it did.
   private mutating func absorb(_ next: Operation) -> Bool {
     let last: Operation = operations[operations.count - 1]
     guard next.name == last.name else { return false }
@@ -55,10 +60,11 @@ struct FileActivity {
     return true
   }
 
-  var words: String { deed + fate }
+  /// What the program does, followed by a mark if a power loss undid it.
+  var words: String { action + fate }
 
-  /// What the program does, without a subject.
-  var deed: String {
+  /// What the program does, as a clause without a subject.
+  var action: String {
     let first: Operation = operations[0]
     let name: String = first.name.isEmpty ? "a directory or the file system" : first.name
     return switch first.kind {
@@ -79,19 +85,21 @@ struct FileActivity {
     }
   }
 
+  /// The clause for a series of writes and their syncs.
   private var writing: String {
     let ranges: [Range<Int>] = operations.compactMap(\.range)
     let size: String = StoryWords.count(ranges.map(\.count).reduce(0, +), noun: "byte")
-    let place: String =
+    let location: String =
       ranges.count == 1
       ? "at offset \(ranges[0].lowerBound)"
       : "in \(ranges.count) writes from offset \(ranges[0].lowerBound)"
     let way: String = if case .store = operations[0].kind { " through a mapping" } else { "" }
     let sync: String =
       syncs == 0 ? "" : endsWithSync ? ", and syncs it" : ", and has not synced the last"
-    return "writes \(size) to \(operations[0].name)\(way) \(place)\(sync)"
+    return "writes \(size) to \(operations[0].name)\(way) \(location)\(sync)"
   }
 
+  /// The mark for an activity that a power loss undid wholly or in part; empty otherwise.
   private var fate: String {
     let losses: [Int] = operations.compactMap { $0.loss?.bytes }
     guard !losses.isEmpty else { return "" }
@@ -103,7 +111,7 @@ struct FileActivity {
 }
 
 extension CapturedDisk.Operation {
-  /// What it writes, or tries to.
+  /// The bytes of the file that the operation writes or tries to write; nil if it is no write.
   var range: Range<Int>? {
     switch kind {
     case .write(let range), .store(let range), .shortWrite(let range, _): range
@@ -111,8 +119,9 @@ extension CapturedDisk.Operation {
     }
   }
 
-  /// Whether its file holds nothing that must survive, by the usual names of such files.
+  /// Whether the file holds nothing that must survive a crash, judging by the usual names of such files.
   var isScratch: Bool { ["-shm", ".pid", ".lock", ".pyc"].contains(where: name.hasSuffix) }
 
+  /// Whether the operation is the end of a sync, successful or not.
   fileprivate var endsSync: Bool { if case .failedSync = kind { true } else { kind == .sync } }
 }

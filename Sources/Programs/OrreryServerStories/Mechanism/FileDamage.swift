@@ -1,22 +1,39 @@
+import Reporting
 import Determinism
 import Exploration
 import OrreryCapture
 import ProtocolKit
 import Simulation
 
-/// What a fault did to the files of a node: the operations that led up to it, and what the program did next.
+/// Tells what a fault did to the files of a node, with the operations that led up to it and those that followed.
 ///
-/// A bug of durability is an order: something is relied on, overwritten or removed before something else is synced.
+/// A durability bug is a wrong order: something is relied on, overwritten or removed before something else is synced.
 struct FileDamage: Mechanism {
+  /// How many of the last harmed operations are checked for remains; each check scans the later operations.
+  private static let mostHarmed: Int = 64
+  /// How many operations beside a fault are merged into activities, of which only a few are listed.
+  private static let nearby: Int = 200
+  /// How many operations after the damage are searched for further writes to the damaged file.
+  private static let followingOperations: Int = 400
+  /// How many activities are listed between the first harmed operation and the power loss.
+  private static let mostActivities: Int = 9
+  /// How many activities are listed before a fault that undid nothing.
+  private static let activitiesBeforeStop: Int = 5
+  /// How many damaged files, first activities, lost activities or activities after the fault are taken.
+  private static let mostExamples: Int = 3
+  /// How many earlier activities, later changes to the damaged file, or restarts are added for context.
+  private static let mostForContext: Int = 2
+
   typealias Operation = CapturedDisk.Operation
 
-  /// The operations of one node that one fault has undone or failed, by their places.
+  /// The file operations of one node that one fault undid or failed, as indices into `operations(of:)`.
   private struct Damage {
     let node: Int
     let impact: Impact
-    let places: [Int]
+    let indices: [Int]
   }
 
+  /// The kinds of fault that undo or fail file operations.
   private static let causes: [FaultKind] = [.powerLoss, .aimedCrash, .fullDisk, .syncError]
 
   let story: ServerStory
@@ -36,7 +53,9 @@ struct FileDamage: Mechanism {
       .grouped { $0 }.map { $0[0] }
   }
 
-  /// If the write of a datum was lost, the contents of other files play no part.
+  /// The file operations of a node that matter.
+  ///
+  /// If the datum's write was lost, writes to other files are left out.
   private func operations(of node: Int) -> [Operation] {
     let all: [Operation] = run.capture.disk(of: node).operations
     guard let trail = story.trail, trail.server == node, trail.hasLostWrite else { return all }
@@ -49,32 +68,33 @@ struct FileDamage: Mechanism {
     }
   }
 
+  /// The damage that each fault did to the files of a node, in order.
   private func damages(of node: Int) -> [Damage] {
     let all: [Operation] = operations(of: node)
     let own: [Impact] = story.earlier.filter {
       $0.nodes.contains(node) && Self.causes.contains($0.kind)
     }
-    var found: [(place: Int, impact: Impact)] = []
-    for (place, operation) in all.enumerated() where !operation.isScratch {
+    var found: [(index: Int, impact: Impact)] = []
+    for (index, operation) in all.enumerated() where !operation.isScratch {
       guard let (kinds, moment) = operation.harm, moment <= story.end,
         let impact = own.last(where: {
           kinds.contains($0.kind) && $0.moment.instant <= moment.instant
         })
       else { continue }
-      found.append((place, impact))
+      found.append((index, impact))
     }
     return found.grouped { $0.impact.entry }
-      .map { Damage(node: node, impact: $0[0].impact, places: $0.map(\.place)) }
+      .map { Damage(node: node, impact: $0[0].impact, indices: $0.map(\.index)) }
       .sorted { $0.impact.moment < $1.impact.moment }
   }
 
-  /// That of the deciding fault, and an earlier one if the deciding fault may only have made the program read it.
+  /// The damage to report: that of the deciding fault, and earlier damage that its restart may merely have revealed.
   private var chosen: [Damage] {
     guard let deciding = story.named.first?.impact else { return [] }
     let all: [Damage] = nodes.flatMap(damages)
     let own: Damage? = all.first { $0.impact.entry == deciding.entry }
     let isAboutData: Bool =
-      !story.failure.isSilence || !deciding.stops || hasComplaint
+      !story.failure.isLiveness || !deciding.stops || hasComplaint
       || deciding.nodes.contains(where: story.failure.nodes.contains)
     guard isAboutData else { return [] }
     guard deciding.stops, story.check?.isEnoughAlone != true else {
@@ -89,62 +109,69 @@ struct FileDamage: Mechanism {
     return [lasting, own].compactMap(\.self)
   }
 
-  /// Whether the last errors speak of files or data.
+  /// Whether the last logged errors mention files or damaged data.
   private var hasComplaint: Bool {
     let words: [String] = ["corrupt", "malformed", "checksum", "file", "disk", "crc", "truncat"]
     return run.capture.lines.filter { ($0.isError || $0.isComplaint) && $0.moment <= story.end }
-      .suffix(8).map { $0.text.lowercased() }.contains { words.contains(where: $0.contains) }
+      .suffix(ServerStory.lastErrors).map { $0.text.lowercased() }.contains {
+        words.contains(where: $0.contains)
+      }
   }
 
-  /// Whether it left a part of a write, or a hole, in a file that was not cut back or removed by some moment.
+  /// Whether some damage left a partial write or a hole in a file that was not truncated or removed before `end`.
   private func isLasting(_ damage: Damage, until end: Moment) -> Bool {
     let all: [Operation] = operations(of: damage.node)
-    return damage.places.suffix(64).contains { place in
-      all[place].leavesRemains
-        && !all[(place + 1)...].prefix { $0.moment < end }.contains { $0.discards(all[place]) }
+    return damage.indices.suffix(Self.mostHarmed).contains { index in
+      all[index].leavesRemains
+        && !all[(index + 1)...].prefix { $0.moment < end }.contains { $0.discards(all[index]) }
     }
   }
 
+  /// The fact about one fault's damage, with the file operations before, during and after it.
   private func link(about damage: Damage) -> Story.Link {
     let all: [Operation] = operations(of: damage.node)
     let (node, impact): (NodeID, Impact) = (NodeID(damage.node), damage.impact)
-    let first: Int = damage.places[0]
+    let first: Int = damage.indices[0]
     let loss: Moment? = all[first].loss?.moment
     let last: Int = loss.flatMap { loss in all.lastIndex { $0.moment < loss } } ?? first
-    let names: [String] = damage.places.map { all[$0].name }.grouped { $0 }.map { $0[0] }
+    let names: [String] = damage.indices.map { all[$0].name }.grouped { $0 }.map { $0[0] }
     let shown: [Step] = excerpt(
       of: FileActivity.all(in: all[first...last], untilPowerLoss: loss != nil))
-    let sequel: ArraySlice<Operation> = all[(last + 1)...].prefix(400).prefix {
+    let followUp: ArraySlice<Operation> = all[(last + 1)...].prefix(Self.followingOperations).prefix
+    {
       $0.moment <= story.end
     }
     let fault: [Step] = [loss].compactMap { $0.map { ($0, "LOSES POWER (\(title(of: impact)))") } }
-    let before: [Step] = lines(all[..<first].suffix(200)).suffix(2)
+    let before: [Step] = lines(all[..<first].suffix(Self.nearby)).suffix(Self.mostForContext)
     // What is appended behind a hole or a torn write makes it last.
-    let own: [Step] = lines(sequel.filter { $0.name == names[0] }[...], isAfterStop: loss != nil)
-    let after: [Step] = (lines(sequel, isAfterStop: loss != nil).prefix(3) + own.prefix(2))
+    let own: [Step] = lines(followUp.filter { $0.name == names[0] }[...], isAfterStop: loss != nil)
+    let after: [Step] =
+      (lines(followUp, isAfterStop: loss != nil).prefix(Self.mostExamples)
+      + own.prefix(Self.mostForContext))
       .grouped(by: \.moment.serial).map { $0[0] }
     let events: [Step] = before + shown + fault + after
-    let deed: String = loss == nil ? "fails operations on" : "undoes unsynced changes to"
+    let action: String = loss == nil ? "fails operations on" : "undoes unsynced changes to"
     return link(
-      "\(title(of: impact)) \(deed) \(Sentence.list(Array(names.prefix(3)))). "
+      "\(title(of: impact)) \(action) \(Sentence.list(Array(names.prefix(Self.mostExamples)))). "
         + (reordering(in: all[first...last]) ?? "") + "Around that time, \(node)",
       events: events + landmarks(of: damage.node, among: events))
   }
 
-  /// Of many lines the outermost, and then the losses and the changes of names.
+  /// The activities to list out of many: the first and the last, then lost ones, then renames, removals and resizes.
   private func excerpt(of all: [FileActivity]) -> [Step] {
-    let places: [Int] = Array(all.indices)
-    var ranked: [Int] = Array(places.prefix(3) + places.suffix(1))
-    ranked += places.filter { all[$0].isLost }.prefix(3)
-    ranked += places.filter { all[$0].discards } + places
-    let kept: [Int] = ranked.grouped { $0 }.prefix(9).map { $0[0] }
-    return kept.map { place in
-      let isBeforeGap: Bool = place + 1 < all.count && !kept.contains(place + 1)
-      return (all[place].moment, all[place].words + (isBeforeGap ? " ..." : ""))
+    let indices: [Int] = Array(all.indices)
+    var ranked: [Int] = Array(indices.prefix(Self.mostExamples) + indices.suffix(1))
+    ranked += indices.filter { all[$0].isLost }.prefix(Self.mostExamples)
+    ranked += indices.filter { all[$0].discards } + indices
+    let kept: [Int] = ranked.grouped { $0 }.prefix(Self.mostActivities).map { $0[0] }
+    return kept.map { index in
+      let isBeforeGap: Bool = index + 1 < all.count && !kept.contains(index + 1)
+      return (all[index].moment, all[index].words + (isBeforeGap ? " ..." : ""))
     }
   }
 
-  /// A later change to another file or name that survived, although an earlier one was lost.
+  /// A sentence which says that a later change to another file survived although an earlier one was lost; nil if none
+  /// did.
   private func reordering(in operations: ArraySlice<Operation>) -> String? {
     guard let lost = operations.first, lost.loss != nil,
       !operations.contains(where: { $0.kind == .failedSync(dropsPages: true) })
@@ -157,10 +184,10 @@ struct FileDamage: Mechanism {
     return "The \(noun) was not synced before the \(later), which survived. "
   }
 
-  /// What a process had just done to its files when a fault ended it.
+  /// For a fault that ended a process and undid nothing, the fact of what the process had just done to its files.
   private var interruption: [Story.Link] {
     let isAboutWorkers: Bool =
-      story.failure.isSilence || story.trail?.datum.call.function == "submit"
+      story.failure.isLiveness || story.trail?.datum.call.function == "submit"
     guard let impact = story.named.first?.impact, impact.stops, story.failure.test == nil,
       let node = nodes.first(where: impact.nodes.contains), run.isServer(node),
       node == story.trail?.server ?? node,
@@ -170,8 +197,11 @@ struct FileDamage: Mechanism {
     let before: ArraySlice<Operation> = all.prefix { $0.moment < impact.moment }
     guard before.last?.moment.event ?? 0 > 0 else { return [] }
     let events: [Step] =
-      lines(before.suffix(200)).suffix(5) + [(impact.moment, "IS STOPPED (\(title(of: impact)))")]
-      + lines(all[before.endIndex...].prefix(200), isAfterStop: true).prefix(3)
+      lines(before.suffix(Self.nearby)).suffix(Self.activitiesBeforeStop) + [
+        (impact.moment, "IS STOPPED (\(title(of: impact)))")
+      ]
+      + lines(all[before.endIndex...].prefix(Self.nearby), isAfterStop: true).prefix(
+        Self.mostExamples)
     return [
       link(
         "\(title(of: impact)) undoes no change to a file. Around that time, \(NodeID(node))",
@@ -179,7 +209,7 @@ struct FileDamage: Mechanism {
     ]
   }
 
-  /// Its restarts, and its acknowledgement of the datum.
+  /// Steps for orientation among file operations: the node's restarts, and its acknowledgement of the datum.
   private func landmarks(of node: Int, among events: [Step]) -> [Step] {
     guard let first = events.map(\.moment).min(), let last = events.map(\.moment).max() else {
       return []
@@ -190,19 +220,21 @@ struct FileDamage: Mechanism {
     return replies
       + run.capture.states.filter {
         $0.node == node && $0.state == .starting && (first...last).contains($0.moment)
-      }.prefix(2).map { ($0.moment, "starts again") }
+      }.prefix(Self.mostForContext).map { ($0.moment, "starts again") }
   }
 
-  /// What is lost after a stop must not be taken for a loss of that fault.
+  /// The steps for some file operations.
+  ///
+  /// With `isAfterStop`, a loss is marked as the work of a later fault.
   private func lines(_ operations: ArraySlice<Operation>, isAfterStop: Bool = false) -> [Step] {
     FileActivity.all(in: operations).map {
-      ($0.moment, isAfterStop && $0.isLost ? $0.deed + " [a later fault undoes that]" : $0.words)
+      ($0.moment, isAfterStop && $0.isLost ? $0.action + " [a later fault undoes that]" : $0.words)
     }
   }
 }
 
 extension CapturedDisk.Operation {
-  /// The faults that could have done it harm, and when; nil if none has.
+  /// The kinds of fault that can have failed or undone this operation, and when that happened; nil if it was unharmed.
   fileprivate var harm: (kinds: [FaultKind], moment: Moment)? {
     switch kind {
     case .shortWrite: ([.fullDisk], moment)
@@ -211,6 +243,7 @@ extension CapturedDisk.Operation {
     }
   }
 
+  /// Whether the harm to this operation left a partial write or a hole in its file.
   fileprivate var leavesRemains: Bool {
     switch kind {
     case .shortWrite(_, let fitting): fitting > 0
@@ -220,6 +253,7 @@ extension CapturedDisk.Operation {
     }
   }
 
+  /// Whether this operation removes or overwrites what an earlier one left in the file.
   fileprivate func discards(_ earlier: Self) -> Bool {
     guard name == earlier.name else { return false }
     return switch kind {
@@ -232,7 +266,7 @@ extension CapturedDisk.Operation {
     }
   }
 
-  /// Nil unless it is a change.
+  /// The operation as a noun phrase, such as `write to log`; nil if it changes nothing.
   var noun: String? {
     switch kind {
     case .write, .store: "write to \(name)"

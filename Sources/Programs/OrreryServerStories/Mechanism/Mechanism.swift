@@ -1,13 +1,15 @@
+import Reporting
 import Determinism
 import OrreryCapture
 import ProtocolKit
 
-/// Reads one kind of link between a fault and a failure from a captured run.
+/// Finds one kind of fact in a captured run that leads from the fault to the failure.
 ///
-/// A link says only what was observed. Often that is an absence, which no step can show: a request that is never
+/// A fact says only what was observed. Often that is an absence, which no step can show: a request that is never
 /// repeated, or a sync that never comes.
 protocol Mechanism {
   var story: ServerStory { get }
+  /// The facts of this kind that the run shows; empty if it shows none.
   var links: [Story.Link] { get }
 }
 
@@ -18,10 +20,10 @@ extension Mechanism {
 
   func time(_ moment: Moment) -> String { moment.event == 0 ? "the boot" : story.time(moment) }
 
-  /// A fault by its name in the story, or else by its kind.
+  /// What to call a fault: its name in the story, or else its kind.
   func title(of impact: Impact) -> String { story.name(of: impact) ?? "a \(impact.kind)" }
 
-  /// With events, the text introduces them.
+  /// Makes a fact from a clause and the events that show it; with events, the text ends in a colon.
   func link(_ text: String, events: [Step] = []) -> Story.Link {
     let sentence: String = StoryWords.sentence(text)
     return Story.Link(
@@ -35,9 +37,12 @@ extension Mechanism {
 }
 
 extension ServerStory {
+  /// How many facts a story shows.
+  ///
+  /// Each may take ten lines, and the earlier mechanisms are the more specific.
   private static let mostLinks: Int = 4
 
-  /// Empty if the capture is not whole, since an absence then proves nothing.
+  /// The facts of the story's mechanism; empty if the capture is incomplete, since an absence then proves nothing.
   var mechanism: [Story.Link] {
     guard run.capture.overflow == nil else { return [] }
     let contention: Contention = Contention(story: self)
@@ -52,30 +57,39 @@ extension ServerStory {
 }
 
 extension CapturedMessage {
-  /// Its first words without numbers and IDs, which requests of one kind share.
+  /// The first words of the message without numbers and IDs, which messages of one kind share.
   var shape: String { text.shape }
 
-  /// A message that a program sent of its own accord, or else the request that it answers.
+  /// The message that began this message's exchange: the request if this is a reply, and otherwise the message itself.
   var initiative: CapturedMessage { request ?? self }
 }
 
 extension String {
+  /// How many words make a shape: enough for a verb and its table or path, and few enough to leave out the data.
+  private static let shapeWords: Int = 4
+  /// How many characters are searched for those words.
+  private static let shapeLength: Int = 120
+
+  /// The first words of the text before any JSON, without those that contain digits.
   var shape: String {
-    prefix(120).prefix { $0 != "{" }.split { !$0.isLetter && !$0.isNumber && !"-_".contains($0) }
-      .filter { $0.count > 1 && !$0.contains(where: \.isNumber) }.prefix(4).joined(separator: " ")
+    prefix(Self.shapeLength).prefix { $0 != "{" }.split {
+      !$0.isLetter && !$0.isNumber && !"-_".contains($0)
+    }
+    .filter { $0.count > 1 && !$0.contains(where: \.isNumber) }.prefix(Self.shapeWords).joined(
+      separator: " ")
   }
 }
 
 extension Sequence {
-  /// Its elements by a key, with the groups in the order of their first members.
+  /// The elements grouped by a key, with the groups in the order of their first members.
   func grouped<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
-    var (places, groups): ([Key: Int], [[Element]]) = ([:], [])
+    var (indices, groups): ([Key: Int], [[Element]]) = ([:], [])
     for element in self {
       let key: Key = key(element)
-      let place: Int = places[key] ?? groups.count
-      if place == groups.count { groups.append([]) }
-      places[key] = place
-      groups[place].append(element)
+      let index: Int = indices[key] ?? groups.count
+      if index == groups.count { groups.append([]) }
+      indices[key] = index
+      groups[index].append(element)
     }
     return groups
   }

@@ -1,20 +1,26 @@
+import Reporting
 import Determinism
 import OrreryCapture
 import ProtocolKit
 import Simulation
 
-/// What the writes of a recovery mean, by the bytes and offsets of earlier writes, and so for any file format.
+/// Recognises a server's recovery that rolls a write back or cuts a log short.
+///
+/// It compares the bytes and offsets of writes with those of earlier writes, so it works for any file format.
 struct Recovery: Mechanism {
   private typealias Write = CapturedDisk.Write
 
-  /// A write that puts back what another had replaced, and the copy that had been made of that in another file.
+  /// A write that restores old bytes, the write that it undoes, and the write that had saved the old bytes in another
+  /// file.
   private typealias Rollback = (write: Write, undone: Write, copy: Write)
 
-  /// Fewer bytes may be equal by chance, and more are no page.
+  /// The sizes of a write that can restore a page.
+  ///
+  /// Fewer bytes may be equal by chance, and no usual page is larger.
   private static let sizes: ClosedRange<Int> = 8...65_536
-  /// How many writes are examined, and how far before a write its copy may be.
+  /// How many writes after a fault are examined, and how many before a write are searched for its saved copy.
   private static let reach: Int = 256
-  /// A log that is reused begins within so many bytes.
+  /// A write within this many bytes of a file's beginning is taken to reuse the log, and not to cut it short.
   private static let header: Int = 256
 
   let story: ServerStory
@@ -23,26 +29,27 @@ struct Recovery: Mechanism {
     guard let impact = story.named.first?.impact, impact.stops else { return [] }
     let ofDatum: Story.Link? = story.trail.flatMap { trail in
       guard impact.nodes.contains(trail.server), trail.datum.call.hasSucceeded,
-        trail.service.lowerBound < impact.moment, !run.isAboutDuplicate, !story.failure.isSilence
+        trail.service.lowerBound < impact.moment, !run.isAboutDuplicate, !story.failure.isLiveness
       else { return nil }
       return rollback(on: trail, after: impact) ?? resumption(on: trail, after: impact)
     }
     return [ofDatum ?? lostRollback(by: impact)].compactMap(\.self)
   }
 
-  /// The places of a node's first writes after a fault.
-  private func sequel(of impact: Impact, in all: [Write]) -> [Int] {
+  /// The indices of a node's first writes after a fault.
+  private func followUp(of impact: Impact, in all: [Write]) -> [Int] {
     all.indices.drop { all[$0].moment < impact.moment }.prefix(Self.reach)
       .filter { all[$0].moment <= story.end }
   }
 
-  private func rollback(at place: Int, in all: [Write]) -> Rollback? {
-    let write: Write = all[place]
+  /// The rollback that the write at an index performs; nil if that write restores nothing.
+  private func rollback(at index: Int, in all: [Write]) -> Rollback? {
+    let write: Write = all[index]
     let touches = { (other: Write) -> Bool in
       other.file.number == write.file.number && other.range.overlaps(write.range)
     }
     guard Self.sizes.contains(write.bytes.count),
-      let undone = all[..<place].lastIndex(where: touches),
+      let undone = all[..<index].lastIndex(where: touches),
       all[undone].range == write.range, all[undone].bytes != write.bytes,
       let old = all[..<undone].last(where: touches),
       Self.contents(of: write.range, after: all[..<undone].filter(touches)) == write.bytes,
@@ -54,12 +61,14 @@ struct Recovery: Mechanism {
     return (write, all[undone], copy)
   }
 
+  /// The bytes that some writes leave in a range of a file; unwritten bytes are zero.
   private static func contents(of range: Range<Int>, after writes: [Write]) -> [UInt8] {
     range.map { offset in
       writes.last { $0.range.contains(offset) }.map { $0.bytes[offset - $0.offset] } ?? 0
     }
   }
 
+  /// A step for each of the three writes of a rollback.
   private func steps(of rollback: Rollback) -> [Step] {
     let name: String = rollback.write.file.name
     return [
@@ -69,11 +78,11 @@ struct Recovery: Mechanism {
     ]
   }
 
-  /// That the server undid the datum's transaction, and the lost change that would have prevented that.
+  /// The fact that the restarted server rolled back the datum's transaction, with the lost change that was its commit.
   private func rollback(on trail: DatumTrail, after impact: Impact) -> Story.Link? {
     let disk: CapturedDisk = run.capture.disk(of: trail.server)
     guard
-      let found = sequel(of: impact, in: disk.writes).lazy
+      let found = followUp(of: impact, in: disk.writes).lazy
         .compactMap({ rollback(at: $0, in: disk.writes) })
         .first(where: { trail.service.contains($0.undone.moment) })
     else { return nil }
@@ -87,10 +96,10 @@ struct Recovery: Mechanism {
       events: steps(of: found))
   }
 
-  /// That the server went on in the middle of a log, before the datum.
+  /// The fact that the restarted server resumed writing in the middle of its log, and so overwrote the datum.
   private func resumption(on trail: DatumTrail, after impact: Impact) -> Story.Link? {
     let disk: CapturedDisk = run.capture.disk(of: trail.server)
-    let later: [Write] = sequel(of: impact, in: disk.writes).map { disk.writes[$0] }
+    let later: [Write] = followUp(of: impact, in: disk.writes).map { disk.writes[$0] }
     for (node, write, offset) in trail.writes where node == trail.server {
       let earlier: [Write] = disk.writes.filter {
         $0.file.number == write.file.number && $0.moment < impact.moment
@@ -119,14 +128,14 @@ struct Recovery: Mechanism {
           (
             origin.moment,
             "writes the bytes at that offset"
-              + (request.map { ", while it serves \($0.quoted(to: 60))" } ?? "")
+              + (request.map { ", while it serves \($0.quoted(to: QuoteLength.inSentence))" } ?? "")
           ), (next.moment, "writes over them"),
         ])
     }
     return nil
   }
 
-  /// Nil unless most of the writes to a file have extended it.
+  /// The size of a file after some writes; nil unless most of them extended it, as they do a log.
   private static func size(ofLog writes: [Write]) -> Int? {
     var (size, appends): (Int, Int) = (0, 0)
     for write in writes where size < write.range.upperBound {
@@ -135,9 +144,9 @@ struct Recovery: Mechanism {
     return appends * 2 > writes.count ? size : nil
   }
 
-  /// That the writes which a power loss took were a rollback.
+  /// The fact that a power loss undid a rollback which the server had not synced.
   private func lostRollback(by impact: Impact) -> Story.Link? {
-    guard !story.failure.isSilence else { return nil }
+    guard !story.failure.isLiveness else { return nil }
     for node in impact.nodes where run.isServer(node) {
       let all: [Write] = run.capture.disk(of: node).writes
       let lost: [Int] = all.indices.filter {

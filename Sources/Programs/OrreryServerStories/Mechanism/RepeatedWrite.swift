@@ -1,47 +1,60 @@
+import Reporting
 import Determinism
 import OrreryCapture
 import ProtocolKit
 
-/// A request that a test has retried, and for which its server has made the same write twice.
+/// A request that a test retried, and for which its server made the same write twice.
 ///
-/// It leads to the cause if a test fails at its final check, with an assertion that names nothing.
+/// It points to the cause when a test fails at its final check, with an assertion that names no particular data.
 struct RepeatedWrite {
-  /// Requests that have another effect each time.
+  /// How many retried requests are examined; each takes a pass over the requests of its server.
+  private static let mostRetried: Int = 64
+  /// How many of the attempts before the first write are shown.
+  private static let attemptsShown: Int = 3
+  /// How many of the server's requests up to the first write are shown; they have the check that should prevent a
+  /// duplicate.
+  private static let workBeforeFirst: Int = 4
+  /// How many of the server's requests up to the second write are shown.
+  private static let workBeforeSecond: Int = 2
+  /// The verbs of requests that are not idempotent, in SQL, HTTP and Redis.
   private static let verbs: [Substring] = [
     "INSERT", "POST", "RPUSH", "LPUSH", "INCR", "INCRBY", "XADD", "APPEND",
   ]
 
-  /// The last tries before each of the two writes.
+  /// The test's last attempts before each of the two writes.
   let tries: [CapturedMessage]
-  /// What their server asked of others around those writes.
+  /// The requests that the test's server sent to other servers around the two writes.
   let work: [CapturedMessage]
-  /// The second.
+  /// The second of the two equal writes.
   let write: CapturedMessage
 
-  /// None if the test's last request has failed, which then is the likelier cause.
+  /// The repeated writes of a failed test; none if its last request failed, since that is then the likelier cause.
   static func all(in story: ServerStory) -> [RepeatedWrite] {
     let run: CapturedRun = story.run
-    guard story.calls.isEmpty, story.clue == nil, !story.failure.isSilence,
+    guard story.calls.isEmpty, story.clue == nil, !story.failure.isLiveness,
       let node = story.failure.nodes.first, !run.isServer(node)
     else { return [] }
     let own: [CapturedMessage] = run.requests[node].filter {
       story.failure.period.contains($0.sent.instant)
     }
-    guard let last = own.last, Setback(last, in: run) == nil else { return [] }
+    guard let last = own.last, FailedExchange(last, in: run) == nil else { return [] }
     return own.filter { $0.received != nil }.grouped { "\($0.recipient) \($0.text)" }
-      .filter { $0.count > 1 }.prefix(64).compactMap { RepeatedWrite(among: $0, in: run) }
+      .filter { $0.count > 1 }.prefix(Self.mostRetried).compactMap {
+        RepeatedWrite(among: $0, in: run)
+      }
   }
 
+  /// Examines equal requests of a test; returns nil unless their server made one write twice for them.
   private init?(among all: [CapturedMessage], in run: CapturedRun) {
     guard let number = all[0].lastNumber else { return nil }
     // What follows a success is a new request.
     let retried: ArraySlice<CapturedMessage> = all.prefix(
-      all.prefix { Setback($0, in: run) != nil }.count + 1)
+      all.prefix { FailedExchange($0, in: run) != nil }.count + 1)
     // Tries may be served at once, so a request of their server belongs to no single one.
     let start: Moment = retried.compactMap(\.received).min() ?? run.end
     let end: Moment = retried.compactMap { $0.reply?.sent }.max() ?? start
     let asked: [CapturedMessage] = run.requests[all[0].recipient].filter {
-      start < $0.sent && $0.sent < end && ArraySlice($0.text.utf8).place(ofNumber: number) != nil
+      start < $0.sent && $0.sent < end && ArraySlice($0.text.utf8).index(ofNumber: number) != nil
     }
     guard
       let same = asked.filter({ Self.hasWritten($0, in: run) }).grouped(by: \.text)
@@ -52,13 +65,15 @@ struct RepeatedWrite {
     let early: [CapturedMessage] = read.filter { $0.received ?? first < first }
     guard read.count > 1 else { return nil }
     let between: [CapturedMessage] = asked.filter { first < $0.sent && $0.sent <= second }
-    (tries, write) = (early.suffix(3) + read.dropFirst(early.count).suffix(1), same[1])
+    (tries, write) = (
+      early.suffix(Self.attemptsShown) + read.dropFirst(early.count).suffix(1), same[1]
+    )
     work =
-      asked.filter { $0.sent <= first }.suffix(4) + between.prefix(1)
-      + between.dropFirst().suffix(2)
+      asked.filter { $0.sent <= first }.suffix(Self.workBeforeFirst) + between.prefix(1)
+      + between.dropFirst().suffix(Self.workBeforeSecond)
   }
 
-  /// Whether it was read and not refused, and its transaction, if it has one, was committed.
+  /// Whether a request is a write that took effect: it was read and not refused, and any transaction of it committed.
   private static func hasWritten(_ request: CapturedMessage, in run: CapturedRun) -> Bool {
     guard verbs.contains(request.verb), request.received != nil, request.reply?.isError != true
     else { return false }
@@ -74,10 +89,16 @@ struct RepeatedWrite {
 }
 
 extension CapturedMessage {
-  /// Its last digits, which are usually the ID of what it is about.
+  /// No verb of interest is longer, so the rest of a message need not be converted.
+  private static let verbLength: Int = 16
+
+  /// The last run of digits in the message, which is usually the ID of what the message is about.
   var lastNumber: [UInt8]? {
-    text.utf8.split { !(48...57).contains($0) }.last.map(Array.init)
+    text.utf8.split { !$0.isDigit }.last.map(Array.init)
   }
 
-  fileprivate var verb: Substring { text.prefix(16).uppercased().prefix(while: \.isLetter) }
+  /// The first word of the message, in upper case.
+  fileprivate var verb: Substring {
+    text.prefix(Self.verbLength).uppercased().prefix(while: \.isLetter)
+  }
 }

@@ -1,15 +1,16 @@
+import Reporting
 import Determinism
 import OrreryCapture
 import ProtocolKit
 
-/// How far a write had got among the replicas when it was acknowledged.
+/// Tells which replicas can have received and synced a write by the time it was acknowledged.
 ///
-/// It goes by the order of messages and syncs alone, so it holds for any protocol, and gives an upper bound.
+/// It uses only the order of messages and syncs, so it holds for any protocol, and gives an upper bound.
 struct ReplicaReach: Mechanism {
   let story: ServerStory
 
   var links: [Story.Link] {
-    guard let trail = story.trail, trail.datum.call.hasSucceeded, !story.failure.isSilence,
+    guard let trail = story.trail, trail.datum.call.hasSucceeded, !story.failure.isLiveness,
       !run.isAboutDuplicate
     else { return [] }
     let replicas: [Int] = (0..<run.requests.count).filter {
@@ -48,6 +49,8 @@ struct ReplicaReach: Mechanism {
     ]
   }
 
+  /// A clause about how far a replica can have got by `end`; `informed` is the earliest moment it can have had the
+  /// write.
   private func state(of node: Int, informed: Moment?, by end: Moment) -> String {
     guard let informed else { return "cannot have received it" }
     let operations: [CapturedDisk.Operation] = run.capture.disk(of: node).operations.filter {

@@ -1,16 +1,24 @@
+import Reporting
 import Determinism
 import OrreryCapture
 import ProtocolKit
 
-/// What a client made of a request that went wrong: it read the reply too late, or it sent the request again.
+/// Finds how a client mishandled a request that went wrong: it read the reply too late, or it sent the request again.
 struct RequestMishaps: Mechanism {
+  /// How many other operations must show their data as text before the lack of one means anything.
+  private static let comparedData: Int = 3
+  /// How many of a test's last requests before the end of the fault may still have been under way.
+  private static let recentRequests: Int = 16
+  /// How many of the server's own requests are listed below a retry.
+  private static let mostWork: Int = 6
+
   let story: ServerStory
 
   var links: [Story.Link] {
     [staleReply, repeatedWrite ?? retry ?? emptyRequest].compactMap(\.self)
   }
 
-  /// The first of an unbroken series of replies that a driver read only during its next operation.
+  /// The fact that a driver gave up on a request, and read its reply during the next operation on the same connection.
   private var staleReply: Story.Link? {
     for node in story.failure.nodes where !run.isServer(node) {
       let calls: [CapturedRun.Call] = run.calls.filter { $0.node == node && $0.begins <= story.end }
@@ -18,30 +26,34 @@ struct RequestMishaps: Mechanism {
         guard let request = run.traffic(of: call).last, let reply = request.reply,
           reply.role == .ordinary,
           let read = reply.received, let end = call.ends, end < read,
-          let heir = run.traffic(of: next).first(where: { $0.flow == request.flow }),
+          let successor = run.traffic(of: next).first(where: { $0.flow == request.flow }),
           next.hasSucceeded || next.id == calls.last?.id, let finish = next.ends, read < finish,
-          finish < heir.reply?.received ?? run.end || heir.reply?.received?.event == read.event
+          finish < successor.reply?.received ?? run.end
+            || successor.reply?.received?.event == read.event
         else { continue }
         return link(
           "\(NodeID(node)) gives up on a request, but keeps its connection, so the next meets the old reply",
           events: [
-            (request.sent, "sends \(request.quoted(to: 60))"),
+            (request.sent, "sends \(request.quoted(to: QuoteLength.inSentence))"),
             (end, "ends that operation without the reply"),
-            (heir.sent, "sends \(heir.quoted(to: 60)) on the same connection"),
-            (read, "reads \(reply.quoted(to: 60)), the reply to the first"),
+            (
+              successor.sent,
+              "sends \(successor.quoted(to: QuoteLength.inSentence)) on the same connection"
+            ),
+            (read, "reads \(reply.quoted(to: QuoteLength.inSentence)), the reply to the first"),
           ])
       }
     }
     return nil
   }
 
-  /// The request of a lost datum that lacks it, although those of other data spell them out.
+  /// The fact that the acknowledged request of a lost datum lacks that datum, although other requests contain theirs.
   private var emptyRequest: Story.Link? {
     guard let datum = story.trail?.datum, !datum.isSpelled else { return nil }
     let others: [Datum] = run.calls.filter {
       $0.function == datum.call.function && $0.hasSucceeded && $0.id != datum.call.id
-    }.prefix(3).compactMap { Datum(writtenBy: $0, in: run) }
-    guard others.count == 3, others.allSatisfy(\.isSpelled) else { return nil }
+    }.prefix(Self.comparedData).compactMap { Datum(writtenBy: $0, in: run) }
+    guard others.count == Self.comparedData, others.allSatisfy(\.isSpelled) else { return nil }
     let failed: Int = run.capture.flows.count {
       $0.key.client == datum.call.node && $0.key.token != nil && $0.number != datum.carrier.flow
         && (datum.call.begins...datum.carrier.sent).contains($0.history.opened)
@@ -52,7 +64,8 @@ struct RequestMishaps: Mechanism {
           ? "" : ". It follows \(StoryWords.count(failed, noun: "other attempt")) to connect"))
   }
 
-  /// Of several, the first that was not over when the deciding fault struck.
+  /// The fact that a retry made a server write twice; of several, the first whose second write followed the deciding
+  /// fault.
   private var repeatedWrite: Story.Link? {
     let start: Moment = story.named.first?.impact.moment ?? .boot
     guard let found = RepeatedWrite.all(in: story).first(where: { start < $0.write.sent })
@@ -60,40 +73,41 @@ struct RequestMishaps: Mechanism {
     let first: CapturedMessage = found.tries[0]
     return link(
       "\(NodeID(first.sender)) retries a request, and \(NodeID(first.recipient)) sends "
-        + "\(found.write.quoted(to: 60)) twice",
+        + "\(found.write.quoted(to: QuoteLength.inSentence)) twice",
       events: (found.tries + found.work).map { ($0.sent, story.words(for: $0)) })
   }
 
-  /// All tries of each request that a failed test had under way when the deciding fault struck.
+  /// All attempts of each request that a failed test had under way when the deciding fault struck.
   private var triesOfTest: [[CapturedMessage]] {
-    guard story.calls.isEmpty, !story.failure.isSilence, let node = story.failure.nodes.first,
+    guard story.calls.isEmpty, !story.failure.isLiveness, let node = story.failure.nodes.first,
       !run.isServer(node),
       let period = story.named.first?.impact.period
     else { return [] }
     let all: [CapturedMessage] = run.requests[node].filter { $0.received != nil }
-    return all.prefix { $0.sent.instant <= period.upperBound }.suffix(16)
-      .filter { Setback($0, in: run)?.period.overlaps(period) == true }
+    return all.prefix { $0.sent.instant <= period.upperBound }.suffix(Self.recentRequests)
+      .filter { FailedExchange($0, in: run)?.period.overlaps(period) == true }
       .map { first in all.filter { first.sent <= $0.sent && $0.text == first.text } }
   }
 
-  /// What the server of two tries asked of others about the number in them.
+  /// The requests that the server of a retried request sent to other servers about the ID in that request.
   private func work(on first: CapturedMessage, and second: CapturedMessage) -> [Step] {
     guard story.clue == nil, first.text == second.text, let start = first.received,
       let number = first.lastNumber
     else { return [] }
     return run.requests[first.recipient].lazy.filter {
       start < $0.sent && $0.role == .ordinary
-        && ArraySlice($0.text.utf8).place(ofNumber: number) != nil
-    }.prefix(6).map { ($0.sent, story.words(for: $0)) }
+        && ArraySlice($0.text.utf8).index(ofNumber: number) != nil
+    }.prefix(Self.mostWork).map { ($0.sent, story.words(for: $0)) }
   }
 
-  /// A request of the failure that was sent again, although it had been read, or with other bytes.
+  /// The fact that a client sent a request again although the server had read it, or sent it again with other content.
   private var retry: Story.Link? {
     let sets: [[CapturedMessage]] =
       story.calls.map { Array(run.traffic(of: $0)) } + [story.clue?.requests ?? []] + triesOfTest
     for tries in sets.flatMap({ $0.grouped { "\($0.sender) \($0.shape)" } }) {
       for (first, second) in zip(tries, tries.dropFirst())
-      where second.received != nil && first.sent < second.sent && Setback(first, in: run) != nil
+      where second.received != nil && first.sent < second.sent
+        && FailedExchange(first, in: run) != nil
         && (first.flow != second.flow || first.reply?.isError == true)
       {
         let isSame: Bool = first.bytes == second.bytes || first.text == second.text
@@ -104,7 +118,7 @@ struct RequestMishaps: Mechanism {
           : "but with other content: \(second.bytes.count) bytes, where the first had \(first.bytes.count)"
         return link(
           "\(NodeID(first.sender)) retries a request, \(verdict)",
-          events: [first, second].map { ($0.sent, $0.exchange(to: ServerStory.quote)) }
+          events: [first, second].map { ($0.sent, $0.exchange(to: QuoteLength.full)) }
             + work(on: first, and: second))
       }
     }

@@ -1,14 +1,21 @@
+import Reporting
 import OrreryCapture
 import ProtocolKit
 
 /// What the nodes of a shared volume did to each other: a lost lock, an overwritten file, a stale answer of NFS.
 struct SharedFiles: Mechanism {
+  /// How many writes without the lock, or stale answers, are listed.
+  private static let mostExamples: Int = 3
+  /// How many writes of the lock's new holder are listed.
+  private static let writesOfNewHolder: Int = 2
+
   typealias Operation = CapturedDisk.Operation
 
   let story: ServerStory
 
   var links: [Story.Link] { [lostLock, overwrite, staleAnswers].compactMap(\.self) }
 
+  /// The locks and stale answers on shared volumes, up to the moment when the violation showed.
   private var events: [CapturedVolumes.Event] {
     run.capture.volumes.events.filter { $0.moment <= story.end }
   }
@@ -20,11 +27,14 @@ struct SharedFiles: Mechanism {
     }
   }
 
+  /// The steps for some file operations of a node.
   private func steps(of operations: [Operation], on node: Int) -> [Step] {
     FileActivity.all(in: operations[...]).map { ($0.moment, "\(NodeID(node)) \($0.words)") }
   }
 
-  /// The first after the deciding fault whose node went on writing, or else the last before.
+  /// The fact that a node lost an NFS lock and went on writing.
+  ///
+  /// Of several such losses it is about the first after the deciding fault, or else about the last before it.
   private var lostLock: Story.Link? {
     let all: [CapturedVolumes.Event] = events
     let turn: Moment = story.named.first?.impact.moment ?? story.end
@@ -35,23 +45,26 @@ struct SharedFiles: Mechanism {
       let renewal: Moment? = locks.first { $0.node == loss.node && loss.moment < $0.moment }?.moment
       let late: [Operation] = changes(
         of: loss.node, after: loss.moment, before: renewal ?? story.end)
-      guard let last = late.last, let heir = locks.first(where: { loss.moment < $0.moment }) else {
+      guard let last = late.last, let successor = locks.first(where: { loss.moment < $0.moment })
+      else {
         continue
       }
       let own: [Step] = locks.filter { $0.node == loss.node && $0.moment < loss.moment }.suffix(1)
         .map { ($0.moment, "\(NodeID(loss.node)) takes the lock") }
       let others: [Step] = steps(
-        of: changes(of: heir.node, after: heir.moment, before: last.moment), on: heir.node)
+        of: changes(of: successor.node, after: successor.moment, before: last.moment),
+        on: successor.node)
       return link(
         "\(NodeID(loss.node)) loses its lock on \(loss.file) when its NFS lease expires, is not told, "
           + "and goes on writing",
-        events: own + [(heir.moment, "\(NodeID(heir.node)) TAKES THE LOCK")] + others.suffix(2)
-          + steps(of: late, on: loss.node).prefix(3))
+        events: own + [(successor.moment, "\(NodeID(successor.node)) TAKES THE LOCK")]
+          + others.suffix(Self.writesOfNewHolder)
+          + steps(of: late, on: loss.node).prefix(Self.mostExamples))
     }
     return nil
   }
 
-  /// Follows the file with the datum through its renames, to where another node replaces it.
+  /// The fact that another node replaced the file with the datum, which is followed through its renames.
   private var overwrite: Story.Link? {
     guard let trail = story.trail,
       let (node, write, offset) = trail.writes.first(where: {
@@ -75,7 +88,7 @@ struct SharedFiles: Mechanism {
     guard let (rival, operation) = rivals.min(by: { $0.operation.moment < $1.operation.moment }),
       !run.capture.disk(of: rival).writes.contains(where: {
         write.moment < $0.moment && $0.moment < story.end
-          && trail.datum.place(in: $0.bytes[...]) != nil
+          && trail.datum.index(in: $0.bytes[...]) != nil
       })
     else { return nil }
     return link(
@@ -84,25 +97,29 @@ struct SharedFiles: Mechanism {
         + steps(of: [operation], on: rival))
   }
 
-  /// The last ones within the story; they may be harmless.
+  /// The fact that the caches of NFS gave stale answers during the story, with the last of them.
+  ///
+  /// They may be harmless.
   private var staleAnswers: Story.Link? {
     let stale: [CapturedVolumes.Event] = events.filter {
       [.staleName, .staleFile].contains($0.kind) && story.span.lowerBound <= $0.moment
     }
-    let latest: [Step] = stale.reversed().grouped { "\($0.node) \($0.file)" }.prefix(3).map {
+    let latest: [Step] = stale.reversed().grouped { "\($0.node) \($0.file)" }.prefix(
+      Self.mostExamples
+    ).map {
       group in
       let (kind, node, file, moment) = group[0]
-      let deed: String =
+      let action: String =
         kind == .staleName
         ? "is told that \(file) is missing, although it exists" : "sees an old version of \(file)"
-      return (moment, "\(NodeID(node)) \(deed)")
+      return (moment, "\(NodeID(node)) \(action)")
     }
     return latest.isEmpty ? nil : link("The caches of NFS give stale answers", events: latest)
   }
 }
 
 extension CapturedDisk.Operation {
-  /// Whether a byte that its file had is gone afterwards.
+  /// Whether this operation destroys the byte that its file had at an offset.
   fileprivate func replaces(_ offset: Int) -> Bool {
     switch kind {
     case .rename, .remove: true

@@ -7,7 +7,7 @@ import Exploration
 struct FindingReruns {
   private var obstacles: [String: ReplayObstacle?] = [:]
 
-  /// The same outcome; its finding says so if the rerun of its signature differed.
+  /// Returns the outcome, with a note on its finding if the rerun of that signature differed.
   mutating func verifying(_ outcome: Outcome, of file: ScenarioFile) -> Outcome {
     // A worker or `ServerFindings` reruns external programs, and a run that died has no digest.
     guard let finding = outcome.finding, !file.runsPrograms,
@@ -19,7 +19,7 @@ struct FindingReruns {
     return outcome.noting(obstacle)
   }
 
-  /// Nil too for a rerun that a limit ended, which shows nothing about determinism.
+  /// Why a rerun in a new process differs from an outcome; nil if both agree, or a limit ended the rerun.
   private static func obstacle(to outcome: Outcome, of file: ScenarioFile) -> ReplayObstacle? {
     guard var worker = try? SoleWorker(in: ProcessWorkers([file])),
       let reply = try? worker.outcome(of: 0, seed: outcome.seed)

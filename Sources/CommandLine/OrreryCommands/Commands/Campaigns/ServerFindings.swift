@@ -7,9 +7,9 @@ import Terminal
 ///
 /// One rerun checks that the seed replays, keeps its files, and gives its story.
 final class ServerFindings {
-  /// The files of so many runs are kept.
+  /// The logs and directories of this many failing runs are written to disk; each can be large.
   private static let mostKept: Int = 10
-  /// So many runs stay in memory, for a check of their deciding faults once the verdict is printed.
+  /// This many captured runs stay in memory, so that reruns can test their causes once the verdict is printed.
   private static let mostChecked: Int = 3
 
   private let context: CommandContext
@@ -57,23 +57,28 @@ final class ServerFindings {
         if reruns.count < Self.mostChecked, StoryTelling(context).isWanted {
           checkable[name] = rerun
         }
-        return (rerun.record.outcome, StoryTelling(context).isWanted ? rerun.stories : [:])
+        return (
+          rerun.record.outcome,
+          StoryTelling(context).isWanted ? rerun.untestedStories(in: file) : [:]
+        )
       }
     reruns[name] = result
     return try result.get()
   }
 
-  /// Of the findings in one run, only the first that is asked for is checked.
+  /// The story of a finding.
+  ///
+  /// Of the findings in one run, reruns test only the first that is asked for.
   func story(of finding: Finding, in file: ScenarioFile) throws(CommandFailure) -> Story? {
     guard let story = try rerun(of: finding.seed, in: file).stories[finding.signature] else {
       return nil
     }
     let name: String = RunReference(scenario: file.reference, seed: finding.seed).description
-    return try checkable.removeValue(forKey: name)?.checking(finding.signature)
-      .story(in: file, for: context) ?? story
+    return try checkable.removeValue(forKey: name)?.focused(on: finding.signature)
+      .testedStory(in: file, for: context) ?? story
   }
 
-  /// Nil too for a rerun that a limit ended, which shows nothing about determinism.
+  /// Why the rerun of a failing seed differs from its first run; nil if both agree, or a limit ended the rerun.
   private func obstacle(to outcome: Outcome, of file: ScenarioFile) -> ReplayObstacle? {
     do throws(CommandFailure) {
       let second: Outcome = try rerun(of: outcome.seed, in: file).outcome

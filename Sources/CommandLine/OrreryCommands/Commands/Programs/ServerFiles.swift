@@ -1,3 +1,4 @@
+import OrreryServerStories
 import Exploration
 import Maelstrom
 import OrreryCapture
@@ -125,7 +126,8 @@ struct ServerFiles {
   /// Adds the page of a failed run to its kept files, for a test runner, whose users have no `report`.
   func keepPage(of rerun: ServerRerun) {
     let seed: UInt64 = rerun.record.outcome.seed
-    guard let replay = context.runnerReplay(of: seed), let story = rerun.story else { return }
+    guard let replay = context.runnerReplay(of: seed), let story = rerun.untestedStory(in: file)
+    else { return }
     let page: RunPage = RunPage(
       rerun.record, story: story, diary: nil,
       log: MergedLog(rerun.record, capture: rerun.capture), replay: replay)

@@ -1,96 +1,97 @@
+import Determinism
+import OrreryServerStories
 import Terminal
 import Exploration
 import OrreryCapture
-import OrreryPlatform
 import Reporting
 import Scenarios
 import Simulation
 import Supervisor
 
-/// Tells the story of a run of real servers after checking its deciding fault or stalls, where reruns are cheap.
-struct FaultChecking {
-  /// The real time and the reruns that a check has left; each is expected to take as long as the last.
-  private struct Budget {
-    static let seconds: TimeInterval = 120
+/// The stories of a recorded run of real servers; every command gets them here.
+extension ServerRerun {
+  /// The story of the run's first finding, whose cause is tested by as many reruns as a budget allows.
+  ///
+  /// Only a thorough budget calls `ablation`.
+  func story(
+    within budget: RerunBudget, in file: ScenarioFile,
+    ablation: @escaping (_ since: Instant) -> Ablation? = { _ in nil }
+  ) -> Story? {
+    var reruns: StoryReruns = budget == .none ? StoryReruns() : reruns(in: file)
+    reruns.ablation = ablation
+    return Story(ofServers: record, capture: capture, budget: budget, reruns: reruns)
+  }
 
-    private let end: Date = Date() + Self.seconds
-    private var last: TimeInterval = 0
-    private var runs: Int
+  /// The story without any rerun; nil if the finding has no story.
+  func untestedStory(in file: ScenarioFile) -> Story? {
+    record.outcome.finding?.hasStory == true ? story(within: .none, in: file) : nil
+  }
 
-    init(runs: Int) { self.runs = runs }
+  /// The untested story of the first finding of each property, by signature.
+  func untestedStories(in file: ScenarioFile) -> [String: Story] {
+    var told: Set<String> = []
+    var stories: [String: Story] = [:]
+    for finding in record.outcome.findings
+    where finding.hasStory && told.count < CampaignStories.most
+      && told.insert(finding.property).inserted
+    {
+      stories[finding.signature] = focused(on: finding.signature).untestedStory(in: file)
+    }
+    return stories
+  }
 
-    mutating func spend<Result>(on rerun: () -> Result?) -> Result? {
-      let start: Date = Date()
-      guard runs > 0, start + last <= end else { return nil }
-      defer { (runs, last) = (runs - 1, Date().timeIntervalSince(start)) }
-      return rerun()
+  /// The story with the usual reruns, made with a progress line and within the limits of the command.
+  ///
+  /// Returns nil if there is nothing to test, or if a limit cuts the reruns off. Their partial results are then
+  /// dropped, so the caller's untested story says `not tested` however far they had come.
+  func testedStory(in file: ScenarioFile, for context: CommandContext) throws(CommandFailure)
+    -> Story?
+  {
+    guard !record.plan.entries.isEmpty || !capture.stalls.isEmpty, simulation(of: file) != nil
+    else { return nil }
+    let label: String = "checking the deciding fault"
+    do throws(CommandFailure) {
+      return try RunProgress.during(label, of: file, in: context) { () throws(CommandFailure) in
+        try file.limits.watch(label) { .success(story(within: .usual, in: file)) }
+      }
+    } catch {
+      guard error.isCutOff else { throw error }
+      StandardError.write(error.text)
+      return nil
     }
   }
 
-  let record: RunRecord
-  let capture: RunCapture?
-  /// How long the run took.
-  let seconds: TimeInterval
-
-  /// Nil if reruns are dear, or cannot tell anything.
+  /// The experiment that repeats this run with changes; nil if such reruns could tell nothing about the finding.
   private func simulation(of file: ScenarioFile) -> SimulationExperiment? {
-    guard 2 * seconds <= Budget.seconds, let finding = record.outcome.finding, finding.hasStory,
-      finding.isWorthAblation, file.scenario.interventions.isEmpty
+    guard let finding = record.outcome.finding, finding.hasStory, finding.isWorthAblation,
+      file.scenario.interventions.isEmpty
     else { return nil }
     return file.experiment.simulation?(record.outcome.seed)
   }
 
-  /// Shrinks the stalls of threads, and adds those that are left to the story.
-  func checkStalls(of story: inout Story, in file: ScenarioFile) {
+  /// The reruns without some faults or stalls, which are made in this process.
+  private func reruns(in file: ScenarioFile) -> StoryReruns {
+    var reruns: StoryReruns = StoryReruns()
     guard let simulation = simulation(of: file), let finding = record.outcome.finding else {
-      return
+      return reruns
     }
-    var budget: Budget = Budget(runs: 100)
-    let check: StallCheck = StallCheck(of: capture?.stalls ?? []) { allowed in
+    reruns.omittingFaults = { simulation.outcome(of: record, without: $0).shows(finding) }
+    reruns.allowingStalls = { allowed in
       var context: RunContext = RunContext()
       let details: RunCapture = RunCapture(limit: 0)
       context.recording = ServerRecording(capturing: false, details: details)
       context.instruments.stalls = Dictionary(allowed.map { ($0.key, $0.length) }) { $1 }
-      return budget.spend {
-        let shows: Bool? = simulation.within(context).outcome(of: record, without: []).shows(
-          finding)
-        return (details.stalls, shows == true)
-      }
+      let shows: Bool? = simulation.within(context).outcome(of: record, without: []).shows(finding)
+      return (details.stalls, shows == true)
     }
-    check.amend(&story)
-  }
-
-  /// Nil if no check is made: there is no fault or stall, reruns are dear, or they are cut off.
-  func story(in file: ScenarioFile, for context: CommandContext) throws(CommandFailure) -> Story? {
-    guard !record.plan.entries.isEmpty || capture?.stalls.isEmpty == false,
-      let simulation = simulation(of: file), let finding = record.outcome.finding
-    else { return nil }
-    let work = { @Sendable [self] () -> Result<Story?, CommandFailure> in
-      var budget: Budget = Budget(runs: 12)
-      let rerun: FaultCheck.Rerun = { omitted in
-        budget.spend { simulation.outcome(of: record, without: omitted).shows(finding) }
-      }
-      guard var story = Story(record, capture: capture, checkingBy: rerun) else {
-        return .success(nil)
-      }
-      // Any stall shifts where the faults strike, so beside a fault it would often seem to be needed.
-      if story.cause?.fault == nil { checkStalls(of: &story, in: file) }
-      return .success(story)
-    }
-    do throws(CommandFailure) {
-      return try RunProgress.during("checking the deciding fault", of: file, in: context) {
-        () throws(CommandFailure) in
-        try file.limits.watch("checking the deciding fault", work: work)
-      }
-    } catch {
-      guard error.isCutOff else { throw error }
-      return nil
-    }
+    return reruns
   }
 }
 
 extension Outcome {
-  /// Nil if it is undecided; one kind has many causes, so it must fail at the same node, or lose the same datum.
+  /// Whether this run shows a finding of another run again; nil if this run is undecided.
+  ///
+  /// One kind of violation has many causes, so the run must also fail at the same node, or lose the same datum.
   fileprivate func shows(_ wanted: Finding) -> Bool? {
     guard verdict != .unknown else { return nil }
     let numbers = { (finding: Finding) -> [Int] in

@@ -1,21 +1,28 @@
+import Reporting
 import Determinism
 import OrreryCapture
 import ProtocolKit
 
 /// A request or a connection that went wrong: unread, unanswered, refused, slow, or answered with an error.
-struct Setback {
+struct FailedExchange {
+  /// An unused connection that is closed without an error after this long was given up; a port probe closes sooner.
+  private static let longestConnect: Nanoseconds = .seconds(1)
+  /// How many requests are examined at the end of each connection, and at each end of its series of errors.
+  private static let examined: Int = 4
+  /// An exchange that takes longer than this counts as failed, since clients commonly time out after a few seconds.
   private static let slow: Nanoseconds = .seconds(2)
 
   let flow: CapturedFlow
-  /// Nil if the connection failed before it could carry one.
+  /// The request that went wrong; nil if the connection failed while no request was under way.
   let request: CapturedMessage?
+  /// When the request was sent, or when the connection was opened or found broken.
   let moment: Moment
-  /// Until its sender knew the outcome, or the run ended.
+  /// The time from `moment` until the sender knew the outcome, or the run ended.
   let period: ClosedRange<Instant>
-  /// When the connection last worked before.
+  /// The last time before the failure at which the connection worked.
   private let since: Instant
 
-  /// Nil if nothing was wrong with the exchange that a message is part of.
+  /// Examines the exchange that a message is part of; returns nil if nothing was wrong with it.
   init?(_ message: CapturedMessage, in run: CapturedRun) {
     let first: CapturedMessage = message.request ?? message
     let last: CapturedMessage = first.reply ?? first
@@ -39,7 +46,7 @@ struct Setback {
       (later.last { $0.received ?? first.sent < first.sent }?.sent ?? flow.history.opened).instant
   }
 
-  /// Nil unless a connection has failed without a request under way, or was given up before its first byte.
+  /// Examines a connection; returns nil unless it broke between requests, or was given up before its first byte.
   init?(of flow: CapturedFlow, in run: CapturedRun) {
     let life: ClosedRange<Instant> = run.life(of: flow)
     guard let end = flow.history.end else { return nil }
@@ -50,33 +57,39 @@ struct Setback {
       }
       (moment, period, since) = (reported, reported.instant...reported.instant, last.sent.instant)
     } else {
-      guard end.error != 0 || life.upperBound - life.lowerBound > .seconds(1) else { return nil }
+      guard end.error != 0 || life.upperBound - life.lowerBound > Self.longestConnect else {
+        return nil
+      }
       (moment, period, since) = (flow.history.opened, life, life.lowerBound)
     }
   }
 
-  /// Those of a node's own connections in a part of the run, in order.
-  static func all(of node: Int, in run: CapturedRun, within span: ClosedRange<Instant>) -> [Setback]
+  /// The failed exchanges on the connections that a node opened, within a period of the run and in order.
+  static func all(of node: Int, in run: CapturedRun, within span: ClosedRange<Instant>)
+    -> [FailedExchange]
   {
     let own: [CapturedFlow] = run.capture.flows.filter {
       $0.key.client == node && $0.key.token != nil && run.life(of: $0).overlaps(span)
     }
-    return own.flatMap { flow -> [Setback?] in
+    return own.flatMap { flow -> [FailedExchange?] in
       // What breaks a connection shows in its last requests, and an error may come at any time.
       let requests: [CapturedMessage] = run.messages(on: flow).filter(\.isRequest)
-      let odd: [CapturedMessage] = requests.dropLast(4).filter {
+      let odd: [CapturedMessage] = requests.dropLast(Self.examined).filter {
         $0.reply?.isError == true && span.contains($0.sent.instant)
       }
-      return [Setback(of: flow, in: run)]
-        + (odd.prefix(4) + odd.dropFirst(4).suffix(4) + requests.suffix(4)).map {
-          Setback($0, in: run)
+      return [FailedExchange(of: flow, in: run)]
+        + (odd.prefix(Self.examined) + odd.dropFirst(Self.examined).suffix(Self.examined)
+        + requests.suffix(Self.examined)).map {
+          FailedExchange($0, in: run)
         }
     }.compactMap(\.self).filter { $0.moment.event > 0 && $0.period.overlaps(span) }
       .sorted { $0.moment < $1.moment }
   }
 
-  /// The fault that struck its connection; else the one that ended a process at either end since the connection
-  /// last worked; else one that was in effect.
+  /// The fault that most likely made this exchange fail.
+  ///
+  /// The first choice is a fault that struck the connection. The second is one that ended a process at either end since
+  /// the connection last worked, and the third is one that was in effect at the time.
   func culprit(among impacts: [Impact]) -> Impact? {
     let near: [Impact] = impacts.filter {
       $0.bears(on: flow) && $0.period.lowerBound <= period.upperBound
@@ -93,6 +106,7 @@ struct Setback {
       ?? others.last { $0.stops && request == nil }
   }
 
+  /// The failed exchange as a clause, with quotes of at most `length` characters.
   func words(to length: Int) -> String {
     let (client, server): (NodeID, NodeID) = (NodeID(flow.key.client), NodeID(flow.key.server))
     let errors: [(number: Int32, name: String)] = [

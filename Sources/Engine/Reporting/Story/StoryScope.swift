@@ -1,0 +1,25 @@
+package import Determinism
+package import Exploration
+import Simulation
+
+/// The events of a failing run that its story is about, chosen before any fault is blamed.
+package struct StoryScope {
+  let record: RunRecord
+  let slice: CausalSlice
+  /// The time from the first of the chosen events to the last.
+  let span: ClosedRange<Instant>
+  /// The instant from which an ablation should test faults.
+  package let ablationStart: Instant
+
+  /// Chooses the events, or takes those at the given indices of the record; returns nil if there are none.
+  package init?(of record: RunRecord, along indices: [Int]? = nil) {
+    let events: ChunkedLog<TraceEvent> = record.recorder.events
+    let slice: CausalSlice = CausalSlice(of: record, along: indices)
+    guard let first = slice.places.first, let last = slice.places.last else { return nil }
+    (self.record, self.slice) = (record, slice)
+    span = events[first].instant...events[last].instant
+    // A fault that hit a node at the outset is tested like those that follow.
+    let begin: Int = slice.places.first { !events[$0].kind.isOfWorld } ?? first
+    ablationStart = record.evidence?.instant == nil ? .start : events[begin].instant
+  }
+}

@@ -1,0 +1,79 @@
+import Determinism
+import Exploration
+import OrreryCapture
+import ProtocolKit
+import Reporting
+
+/// Puts into words which stalls of threads a failure needs, as a `StallCheck` has found them.
+struct StallVerdict {
+  /// At most this many stalls are described, the longest ones, since each takes about two lines.
+  private static let mostNamed: Int = 4
+
+  /// All stalls of the failing run, in order.
+  private let all: [CapturedStall]
+  private let check: StallCheck<CapturedStall>
+  /// The stalls that are described, in order, as the last failing rerun had them.
+  private let named: [CapturedStall]
+
+  /// Shrinks the stalls of a run; returns nil if no rerun was made, so that there is nothing to say.
+  init?(of stalls: [CapturedStall], by rerun: StallCheck<CapturedStall>.Rerun) {
+    all = stalls
+    check = StallCheck(of: stalls, orderedBy: { $0.length < $1.length }, by: rerun)
+    guard check.runs > 0 else { return nil }
+    named = check.kept.suffix(Self.mostNamed).sorted { $0.moment < $1.moment }
+  }
+
+  /// The verdict about the faults of a story, followed by the verdict about its stalls.
+  func adding(to faults: Story.Cause?) -> Story.Cause {
+    var cause: Story.Cause =
+      faults ?? Story.Cause(fault: nil, is_needed: false, reruns: 0, text: "")
+    cause.reruns += check.runs
+    cause.stalls = named.map(\.words)
+    if cause.fault == nil { cause.is_needed = check.isNeeded }
+    cause.text += (cause.text.isEmpty ? "" : " ") + verdict(besideFault: cause.fault != nil)
+    return cause
+  }
+
+  /// The steps of a story with one more for each described stall, which comes before the other step of its event.
+  func adding(to steps: [Story.Step]) -> [Story.Step] {
+    let stalls: [Story.Step] = all.filter { stall in named.contains { $0.key == stall.key } }.map {
+      Story.Step(
+        ns: $0.moment.instant.nanosecondsSinceStart, event: UInt64($0.moment.event),
+        text: "\(NodeID($0.node)): \($0.actor) is held \($0.place()).")
+    }
+    // The sort is stable.
+    return (stalls + steps).sorted { $0.event < $1.event }
+  }
+
+  private func verdict(besideFault: Bool) -> String {
+    let kept: [CapturedStall] = check.kept
+    let total: String = StoryWords.count(all.count, noun: "stall")
+    guard !kept.isEmpty else { return "The violation shows without the \(total) of threads too." }
+    let list: String = named.map(\.words).joined(separator: "; ")
+    guard check.isMinimal else {
+      return
+        "The violation shows with \(kept.count) of the \(total) of threads, and not without any. Suspected: \(list)."
+    }
+    let more: String = kept.count > named.count ? "; and \(kept.count - named.count) more" : ""
+    let others: Int = all.count - kept.count
+    return
+      "\(kept.count == 1 ? "One stall is" : "\(kept.count) stalls are") needed: \(list)\(more)."
+      + (besideFault ? " That may only decide where a fault strikes." : "")
+      + (others > 0 ? " Not needed: \(StoryWords.count(others, noun: "other stall"))." : "")
+  }
+}
+
+extension CapturedStall {
+  /// A clause that says which thread was held where and for how long, and what other threads ran meanwhile.
+  fileprivate var words: String {
+    let microsecond: Int64 = Nanoseconds.microseconds(1).count
+    let millisecond: Int64 = Nanoseconds.milliseconds(1).count
+    let time: String =
+      length < millisecond ? "\(max(1, length / microsecond)) us" : "\(length / millisecond) ms"
+    let others: [String] = rivals.grouped(by: \.actor).map {
+      "\($0[0].actor) ran \(Sentence.list($0.map { "`\($0.function)`" }))"
+    }
+    return "\(actor) of \(NodeID(node)) was held for \(time) \(place())"
+      + (others.isEmpty ? "" : ", while \(others.joined(separator: ", and "))")
+  }
+}

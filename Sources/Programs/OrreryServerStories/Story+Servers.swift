@@ -1,0 +1,67 @@
+import Determinism
+package import Exploration
+import Histories
+package import OrreryCapture
+package import Reporting
+
+extension Story {
+  /// Tells the story of a failing run of real servers, from its events and what its programs sent, wrote and logged.
+  ///
+  /// This is the module's entry point. It tests the cause by `reruns` as far as `budget` allows, and a run with many
+  /// system calls gets fewer of them. Returns nil if nothing is violated.
+  package init?(
+    ofServers record: RunRecord, capture: RunCapture, budget: RerunBudget, reruns: StoryReruns
+  ) {
+    guard let finding = record.outcome.finding, record.evidence != nil else { return nil }
+    var servers: ServerStory = ServerStory(of: CapturedRun(record, capture: capture))
+    guard let scope = StoryScope(of: record, along: servers.drawnEvents) else { return nil }
+    let budget: RerunBudget = budget.limited(forCallsPerRun: capture.timedCalls)
+    let reruns: StoryReruns = reruns.limited(to: budget)
+    let ablation: Ablation? = reruns.ablation(scope.ablationStart)
+    servers.nameFaults(
+      given: ablation, checkingBy: budget.faultReruns > 0 ? reruns.omittingFaults : nil)
+    // Any stall shifts where the faults strike, so beside a fault it would often seem to be needed.
+    let stalls: StallVerdict? =
+      budget.isThorough || servers.named.isEmpty
+      ? StallVerdict(of: capture.stalls, by: reruns.allowingStalls) : nil
+
+    let teller: StoryTeller = StoryTeller(scope, ablation: ablation, traced: servers.tracedFaults)
+    let diagram: Diagram = servers.labelling(teller.diagram)
+    servers.scale = diagram.scale
+    let captured: [Step] = servers.steps
+    let steps: [Step] = captured.isEmpty ? teller.eventSteps : captured
+    let cause: Cause? = servers.cause(isAblated: ablation != nil)
+    let test: (headline: String, reasons: [String])? = servers.testVerdict
+    self.init(
+      headline: test?.headline ?? teller.headline, property: finding.property, key: teller.key,
+      clients: teller.clients.map { servers.labelling($0.seen, of: $0.operation) },
+      happened: stalls?.adding(to: steps) ?? steps,
+      why: (test?.reasons ?? teller.reasons) + servers.remarks, needed: teller.needed,
+      faults: teller.faultLines, diagram: diagram, is_cut: teller.isCut, roles: teller.roles,
+      cycle: teller.cycle, cause: stalls?.adding(to: cause) ?? cause, mechanism: servers.mechanism)
+  }
+}
+
+extension ServerStory {
+  /// The headline and the reasons of a story about a failed test; nil if no failed assertion is known.
+  fileprivate var testVerdict: (headline: String, reasons: [String])? {
+    guard let test = failure.test, let assertion = test.assertion else { return nil }
+    let fixture: String = test.fixturePhase.map { " in the \($0) of a fixture" } ?? ""
+    return (
+      "\(test.name) failed\(fixture): \(assertion)" + (test.place.map { " (\($0))" } ?? ""),
+      ["A test must pass under every fault of its scenario."]
+    )
+  }
+
+  /// A row of the clients' table, with its request in the workload's terms if that is about locks, jobs or leaders.
+  fileprivate func labelling(_ seen: Story.Observation, of operation: OperationID)
+    -> Story.Observation
+  {
+    guard let call = calls.first(where: { $0.id == operation }),
+      ["inc", "submit", "start", "done"].contains(call.function) || run.isServer(call.node)
+    else { return seen }
+    var labelled: Story.Observation = seen
+    labelled.readable_text = call.request
+    return labelled
+  }
+}
