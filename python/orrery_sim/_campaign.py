@@ -16,10 +16,10 @@ import pytest
 from . import _capsule, _program, _sharing
 from ._program import Finding, NoVerdict, Output
 from ._progress import Progress, virtual_time
+from ._session import NOTES, SHARE, session_of
 from ._subject import Subject
 from ._text import command, counted, fit, wrap
 from ._timeout import limit_times
-from .plugin import NOTES, SHARE, session_of
 
 
 def elements(reports: list[Path], *tags: str) -> list[ElementTree.Element]:

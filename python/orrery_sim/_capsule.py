@@ -12,10 +12,10 @@ import pytest
 from ._program import Output
 from ._progress import Progress
 from ._seeds import runs_needed
+from ._session import CAPSULE_HEAD
 from ._subject import Subject
 from ._text import command, wrap
 from ._timeout import limit_times
-from .plugin import CAPSULE_HEAD
 
 SECONDS_TO_SHRINK = 60
 # The other keys describe this machine, or hold its paths.

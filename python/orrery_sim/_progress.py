@@ -9,9 +9,9 @@ import time
 
 from . import _program
 from ._program import Output
+from ._session import session_of
 from ._subject import Subject
 from ._text import WIDTH, counted
-from .plugin import session_of
 
 FIRST_PAINT, FIRST_LINE, LINE_INTERVAL = 1, 10, 30
 

@@ -9,10 +9,10 @@ from _pytest.skipping import evaluate_skip_marks, evaluate_xfail_marks
 
 from ._program import Output
 from ._progress import Progress, virtual_time
+from ._session import SHARE, is_simulated, session_of
 from ._subject import Subject
 from ._text import counted, wrap
 from ._timeout import limit_times
-from .plugin import SHARE, is_simulated, session_of
 
 # The first verdict waits for all of them.
 MOST_TESTS = 16

@@ -13,8 +13,8 @@ import pytest
 from ._options import Options
 from ._program import NoVerdict
 from ._seeds import FailingSeeds
+from ._session import NODE_ID, session_of
 from ._text import command
-from .plugin import NODE_ID, session_of
 
 # As in `orrery test`: a test may compute, log and allocate more than a server does.
 ALONE: dict[str, object] = {"preemption": True, "memory_mib": 8192, "output_mib": 512, "spin_limit": "60s"}

@@ -6,7 +6,7 @@ from typing import Iterator
 
 import pytest
 
-from .plugin import TIMEOUT
+from ._session import TIMEOUT
 
 
 @contextlib.contextmanager

@@ -1,6 +1,6 @@
 """The pytest plugin: a test that is marked `orrery` runs as the test program of a scenario, once for each seed.
 
-Every pytest loads this module, also on a node, so it imports the others only for a test that needs them.
+Every pytest loads this module, also on a node, so it imports the modules that run a test only when one needs them.
 """
 from __future__ import annotations
 
@@ -12,40 +12,8 @@ from typing import Any, Generator
 
 import pytest
 
+from ._session import CAPSULE_HEAD, NODE_ID, NOTES, SESSION, TIMEOUT, Session, is_simulated, session_of
 from .cluster import Cluster
-
-# Attributes of an item or the configuration, since pytest 6 has no stash.
-NODE_ID, NOTES, SHARE, TIMEOUT = "_orrery_node_id", "_orrery_notes", "_orrery_share", "_orrery_timeout"
-SESSION = "_orrery_session"
-CAPSULE_HEAD = "// pytest: "
-
-
-class Session:
-    """What the tests of one process have in common."""
-
-    def __init__(self, config: pytest.Config) -> None:
-        # Drawn here, so that the seeds are known however Orrery ends, and tests can share their boots.
-        self.seed_from: str = config.option.orrery_seed_from or os.urandom(8).hex()
-        self.is_worker = hasattr(config, "workerinput")
-        self.repaints = not self.is_worker and os.isatty(1) and os.environ.get("TERM", "dumb") != "dumb"
-        # A copy, since pytest captures the descriptor during a test.
-        self.stream = os.dup(1 if self.repaints else 2)
-        config.add_cleanup(lambda: os.close(self.stream))
-        self.told: list[str] = []
-
-    def write(self, text: str) -> None:
-        os.write(self.stream, text.encode(errors="replace"))
-
-    def tell(self, text: str) -> None:
-        """Says what an interrupted test has run; it will have no report."""
-        self.told.append(text)
-        if self.is_worker:
-            self.write(f"\n{text}\n")
-
-
-def session_of(config: pytest.Config) -> Session:
-    session: Session = getattr(config, SESSION)
-    return session
 
 
 def seed(text: str) -> str:
@@ -89,12 +57,6 @@ def pytest_configure(config: pytest.Config) -> None:
 def cluster() -> Cluster:
     """The simulated cluster of a test that is marked `orrery`."""
     return Cluster()
-
-
-def is_simulated(item: pytest.Item) -> bool:
-    option = item.config.option
-    is_asked = bool(option.orrery_all or option.orrery_scenario) and isinstance(item, pytest.Function)
-    return (is_asked or item.get_closest_marker("orrery") is not None) and hasattr(item.config, SESSION)
 
 
 def lacks_its_cluster(item: pytest.Item) -> bool:
