@@ -1,5 +1,6 @@
 import Terminal
 import Exploration
+import OrreryWorkers
 import Reporting
 import Supervisor
 
@@ -27,8 +28,11 @@ struct WorkerCommand {
       [UInt8](repeating: 0, count: $0 % 97 + 1)
     }
     defer { withExtendedLifetime(ballast) {} }
-    if files.contains(where: \.runsPrograms) { Heartbeat.start() }
-    let snapshots: SnapshotWorker? = context.arguments.has(.snapshots) ? SnapshotWorker(files) : nil
+    if files.contains(where: \.runsPrograms) { Heartbeat.start(reporting: RunProgress.feed) }
+    let snapshots: SnapshotWorker? =
+      context.arguments.has(.snapshots)
+      ? SnapshotWorker(
+        files, sharesBoots: files.areTestsOfOneCluster, progressFeed: RunProgress.feed) : nil
     while let line = readLine() {
       guard let question = StableJSON.read(line, as: Question.self),
         scenarios.indices.contains(question.scenario)

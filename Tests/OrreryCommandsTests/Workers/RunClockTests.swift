@@ -2,7 +2,7 @@ import Foundation
 import OrreryPlatform
 import Testing
 
-@testable import OrreryCommands
+@testable import OrreryWorkers
 
 /// What counts against `--run-timeout`.
 @Suite struct RunClockTests {

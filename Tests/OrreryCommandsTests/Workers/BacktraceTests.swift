@@ -4,7 +4,7 @@ import OrreryPlatform
 import Reporting
 import Testing
 
-@testable import OrreryCommands
+@testable import OrreryWorkers
 
 /// What is kept of the runtime's account of a trap.
 struct BacktraceTests {

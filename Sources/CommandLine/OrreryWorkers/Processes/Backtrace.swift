@@ -1,18 +1,21 @@
 import Exploration
 import OrreryPlatform
 
-/// What the Swift runtime prints when a process traps; a worker's parent reads it instead of a person.
-struct Backtrace {
-  /// What children are to do when they trap: print the frames of the thread that did, in plain text.
+/// A parser of the crash report that the Swift runtime prints to stderr when a child process traps.
+package struct Backtrace {
+  /// The value of `SWIFT_BACKTRACE` that makes a child print the frames of its crashed thread as plain text.
   ///
-  /// The runtime needs a program beside the compiler for that. Where there is none, a death has no place.
-  static let setting: String = {
+  /// The runtime needs the toolchain's `swift-backtrace` for that. Without it, a crash has no source location.
+  package static let setting: String = {
     guard let printer else { return "enable=no" }
     return "enable=yes,interactive=no,color=no,threads=crashed,registers=none,images=none,"
-      + "limit=24,unwind=fast,symbolicate=fast,swift-backtrace=\(printer)"
+      + "limit=\(mostFrames),unwind=fast,symbolicate=fast,swift-backtrace=\(printer)"
   }()
 
-  /// The program that prints frames, beside the first compiler on the path.
+  /// Only the innermost frame with a source file is used, and each further frame takes time to symbolicate.
+  private static let mostFrames: Int = 24
+
+  /// The path of `swift-backtrace` in the first toolchain on `PATH` that has one.
   private static let printer: String? = {
     let folders = getenv("PATH").map { String(cString: $0).split(separator: ":") } ?? []
     for folder in folders where access("\(folder)/swift", X_OK) == 0 {
@@ -27,10 +30,10 @@ struct Backtrace {
 
   private var message: String?
   private var function: String?
-  private var place: String?
+  private var sourceLocation: String?
   private var hasBegun = false
 
-  /// Takes in a line of a child's stderr; false if it says something else and is for people.
+  /// Parses a line of a child's stderr, and returns false if the line is ordinary output and no part of a crash report.
   mutating func read(_ line: String) -> Bool {
     if line.hasPrefix("*** ") { hasBegun = true }
     if let told = line.wholeMatch(of: /\*\*\* (?!Signal)(.+) \*\*\*/)?.1, message == nil {
@@ -44,23 +47,24 @@ struct Backtrace {
     return hasBegun
   }
 
-  /// A frame reads `3 [ra] 0x000055 Raft.receive(_:from:_:) + 68 in orrery at /path/Raft.swift:12:9`.
+  /// Takes the function and the source location from a line, if that line is a frame with a source file.
   ///
-  /// Those of the standard library, which merely notice what is wrong, have no file.
+  /// A frame reads `3 [ra] 0x000055 Raft.receive(_:from:_:) + 68 in orrery at /path/Raft.swift:12:9`.
+  /// Frames of the standard library, which only detects the error, have no file.
   private mutating func readFrame(_ line: String) {
     let frame = /\s*\d+ .*?0x[0-9a-f]+ (.+?)(?: \+ \d+)? in \S+ at \S*?([^\/]+\.swift:\d+):\d+/
     guard !line.contains("[system]"), let match = line.wholeMatch(of: frame) else { return }
     function = "\(match.1)"
-    place = "\(match.2)"
+    sourceLocation = "\(match.2)"
   }
 
-  /// `Program crashed: Illegal instruction at 0x00ab` is the same trap wherever the code lies.
+  /// Removes addresses from a crash message, so that one trap has the same message wherever its code was loaded.
   private static func withoutAddresses(_ text: String) -> String {
     text.replacing(/\sat 0x[0-9a-f]+/, with: "")
   }
 
-  /// The death of which the lines told.
+  /// Returns the crash that the parsed lines describe, for a child that was ended by `signal`.
   func death(of signal: Int32) -> Death {
-    Death(signal: signal, message: message, function: function, place: place)
+    Death(signal: signal, message: message, function: function, place: sourceLocation)
   }
 }

@@ -1,29 +1,32 @@
-import Terminal
 import OrreryLinux
-import OrreryPlatform
+package import OrreryPlatform
 import Synchronization
+import Terminal
 
-/// Another process with a pipe to its stdin and pipes from its stdout and, if wanted, stderr.
+/// A child process with a pipe to its stdin, a pipe from its stdout and, optionally, a pipe from its stderr.
 ///
-/// The child leads its own process group, so that Ctrl-C reaches only the parent, which then
-/// decides. A child must therefore end when its stdin does. Letting go of a running child kills it.
-final class ChildProcess {
-  /// Where the child's diagnostics go.
-  enum StandardError {
+/// The child leads its own process group, so Ctrl-C reaches only the parent, which decides what to do. A child must
+/// therefore exit when its stdin is closed. Releasing this object kills a child that is still running.
+package final class ChildProcess {
+  /// Whether the child writes to the parent's stderr, or into a pipe that `readErrors` reads.
+  package enum StandardError {
     case inherited
     case captured
   }
 
-  /// The children that have not been reaped, so that their numbers are still theirs.
+  /// The IDs of the children that have not been reaped.
+  ///
+  /// The kernel cannot reuse these IDs, so they are safe to signal.
   private static let living = Mutex<Set<pid_t>>([])
 
-  let identifier: pid_t
+  /// The child's process ID.
+  package let identifier: pid_t
   private var input: Descriptor?
   private var output: LineReader
   private var errors: LineReader?
   private var exit: ChildExit?
-  /// What the child has used, once it has been reaped.
-  private(set) var usage: rusage = rusage()
+  /// The CPU time and memory that the child has used; all zero until it has been reaped.
+  package private(set) var usage: rusage = rusage()
 
   private init(
     _ identifier: pid_t, input: Descriptor, output: consuming LineReader,
@@ -36,13 +39,15 @@ final class ChildProcess {
     _ = Self.living.withLock { $0.insert(identifier) }
   }
 
-  /// Kills the children of work that was given up, which nobody will let go of; call before exit.
-  static func killRemaining() {
+  /// Kills all children that are still running.
+  ///
+  /// Call it before exiting, since abandoned work never releases its own.
+  package static func killRemaining() {
     living.withLock { for identifier in $0 { kill(identifier, SIGKILL) } }
     Orphans.reapDying()
   }
 
-  /// Reaps what the programs of children have left to this process.
+  /// Reaps the orphaned descendants of children, which the kernel has reparented to this process.
   static func reapOrphans() { living.withLock { Orphans.reapEnded(except: $0) } }
 
   deinit {
@@ -51,8 +56,8 @@ final class ChildProcess {
     _ = wait()
   }
 
-  /// Starts this very executable again with other arguments.
-  static func spawnSelf(
+  /// Starts the executable of this process again, with other arguments.
+  package static func spawnSelf(
     _ arguments: [String], standardError: StandardError = .inherited
   ) throws(ProcessError) -> ChildProcess {
     try spawn(
@@ -60,10 +65,12 @@ final class ChildProcess {
     )
   }
 
-  /// Starts this executable with our own stdout and stderr, and a socket for its stdin.
+  /// Starts the executable of this process again, with inherited stdout and stderr and with a socket as its stdin.
   ///
-  /// `send` and `readOutput` then talk to the child's `ParentSocket`. `closeInput` does not reach it.
-  static func spawnSelfWithSocket(_ arguments: [String]) throws(ProcessError) -> ChildProcess {
+  /// `send` and `readOutput` then talk to the child's `ParentSocket`. `closeInput` has no effect on that socket.
+  package static func spawnSelfWithSocket(_ arguments: [String]) throws(ProcessError)
+    -> ChildProcess
+  {
     let (own, childEnd) = try Descriptor.socketPair()
     var plan = SpawnPlan()
     plan.connect(childEnd.number, to: 0)
@@ -71,8 +78,10 @@ final class ChildProcess {
     return ChildProcess(identifier, input: own, output: LineReader(own), errors: nil)
   }
 
-  /// Starts a program by its path.
-  static func spawn(
+  /// Starts the program at a path.
+  ///
+  /// `name` replaces the path as the program's `argv[0]`.
+  package static func spawn(
     _ path: String, arguments: [String], named name: String? = nil,
     standardError: StandardError = .inherited
   ) throws(ProcessError) -> ChildProcess {
@@ -86,50 +95,54 @@ final class ChildProcess {
     let identifier = try plan.start(path, words: [name ?? path] + arguments)
     var errorReader: LineReader?
     if let errors { errorReader = LineReader(errors.reading) }
-    // Our copies of the child's ends close here, so that its end is the end of the pipes.
+    // Our copies of the child's pipe ends close here, so that we read end-of-file when the child exits.
     return ChildProcess(
       identifier, input: input.writing, output: LineReader(output.reading), errors: errorReader)
   }
 
-  /// Sends a line to the child's stdin; false if the child no longer reads.
+  /// Sends a line to the child's stdin, and returns false if the child no longer reads it.
   ///
-  /// Waits while the pipe is full, so a child must go on reading while it writes.
-  func send(_ line: String) -> Bool {
+  /// The call blocks while the pipe is full, so a child must keep reading while it writes.
+  package func send(_ line: String) -> Bool {
     input.map { RawOutput.write(line + "\n", to: $0.number) } == .complete
   }
 
   /// Tells the child that no more input will come.
-  func closeInput() { input = nil }
+  package func closeInput() { input = nil }
 
-  /// The descriptors to poll for reading, stdout before stderr; none once both have ended.
-  var openDescriptors: [Int32] {
+  /// The descriptors to poll for the child's output, stdout before stderr; empty once both are at end-of-file.
+  package var openDescriptors: [Int32] {
     [output.openDescriptor, errors?.openDescriptor ?? nil].compactMap { $0 }
   }
 
-  /// The lines that have arrived from stdout since last time.
-  func readOutput() -> [String] { output.readAvailable() }
+  /// Returns the lines that the child has written to stdout since the last call, without blocking.
+  package func readOutput() -> [String] { output.readAvailable() }
 
-  /// The same after waiting until the child writes or ends, a signal arrives, or the time is over.
-  func readOutput(waitingMilliseconds timeout: Int32) -> [String] {
+  /// Returns the new lines of stdout after waiting until the child writes or exits, a signal arrives or time is up.
+  package func readOutput(waitingMilliseconds timeout: Int32) -> [String] {
     guard let descriptor = output.openDescriptor else { return [] }
     var request = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
     poll(&request, 1, timeout)
     return readOutput()
   }
 
-  /// The lines that have arrived from a captured stderr since last time.
-  func readErrors() -> [String] { errors?.readAvailable() ?? [] }
+  /// Returns the lines that the child has written to a captured stderr since the last call, without blocking.
+  package func readErrors() -> [String] { errors?.readAvailable() ?? [] }
 
   /// Sends a signal to the child and to whatever it has started in its process group.
-  func signal(_ number: Int32) {
+  package func signal(_ number: Int32) {
     if exit == nil { kill(-identifier, number) }
   }
 
-  /// How the child ended, or nil while it runs; does not wait.
-  func exitIfEnded() -> ChildExit? { reap(WNOHANG) }
+  /// Returns how the child has ended, or nil if it is still running.
+  ///
+  /// The call does not block.
+  package func exitIfEnded() -> ChildExit? { reap(WNOHANG) }
 
-  /// Waits for the end of the child; read its output first, or a full pipe may block it for ever.
-  func wait() -> ChildExit { reap(0) ?? .signal(SIGKILL) }
+  /// Waits for the child to exit.
+  ///
+  /// Read its output first, or a full pipe may block the child for ever.
+  package func wait() -> ChildExit { reap(0) ?? .signal(SIGKILL) }
 
   private func reap(_ options: Int32) -> ChildExit? {
     if let exit { return exit }

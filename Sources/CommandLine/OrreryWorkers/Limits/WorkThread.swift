@@ -4,15 +4,17 @@ import Synchronization
 
 /// A thread with a large stack that runs one task after another, until the process ends.
 ///
-/// A new thread for each task would cost a third of what a small history takes to judge.
-final class WorkThread: Sendable {
-  /// Recursion over nested values needs more than threads usually have.
+/// The thread is reused because starting one costs a third of the time that checking a small history takes.
+package final class WorkThread: Sendable {
+  /// The stack's size in bytes.
+  ///
+  /// Recursion over deeply nested input needs more than a thread's default stack.
   private static let stackSize = 64 << 20
 
   private let next = Mutex<(@Sendable () -> Void)?>(nil)
   private let hasNext = DispatchSemaphore(value: 0)
 
-  init() {
+  package init() {
     DetachedThread.start(stackSize: Self.stackSize) { [self] in
       while true {
         hasNext.wait()
@@ -21,8 +23,10 @@ final class WorkThread: Sendable {
     }
   }
 
-  /// Starts a task; the previous one must have done its work.
-  func start(_ task: @escaping @Sendable () -> Void) {
+  /// Starts a task on the thread.
+  ///
+  /// The previous task must have finished.
+  package func start(_ task: @escaping @Sendable () -> Void) {
     next.withLock { $0 = task }
     hasNext.signal()
   }

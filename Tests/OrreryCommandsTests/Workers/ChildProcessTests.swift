@@ -2,7 +2,7 @@ import Terminal
 import OrreryPlatform
 import Testing
 
-@testable import OrreryCommands
+@testable import OrreryWorkers
 
 struct ChildProcessTests {
   private func shell(

@@ -1,32 +1,40 @@
 import OrreryPlatform
 
-/// The time that some processes have spent on a run, computing or blocked.
+/// A stopwatch for the time that a process and its descendants spend on a run, whether computing or blocked.
 ///
 /// It stands still while they wait for a processor or are stopped, so a busy machine does not make a run late.
 /// It never runs faster than real time, however many processors they use.
 struct RunClock {
-  /// Reading all threads of a cluster is not free, and most runs end before the first look.
-  private static let looksPerLimit: Double = 20
+  /// How often the processes are sampled within the limit.
+  ///
+  /// A sample reads the state of every thread of a cluster, so samples are rare enough that most runs end before the
+  /// first one.
+  private static let samplesPerLimit: Double = 20
+  /// The longest time between two samples, which bounds by how much a run can overshoot a long limit.
   private static let longestInterval: TimeInterval = 1
-  /// Waiting for a disk is mostly the machine's doing, but a run that does so for ever must end too.
+  /// The fraction of disk waits that counts.
+  ///
+  /// A slow disk is not the run's fault, but an endless wait must end too.
   private static let shareOfDisk: Double = 0.1
 
   private let limit: TimeInterval
-  private var lookedAt: TimeInterval
+  private var sampledAt: TimeInterval
   private var processorSeconds: TimeInterval?
   private(set) var seconds: TimeInterval = 0
 
   init(limit: TimeInterval, at now: TimeInterval) {
-    (self.limit, lookedAt) = (limit, now)
+    (self.limit, sampledAt) = (limit, now)
   }
 
-  /// Whether the run has had its time; where the system tells no activity, all real time counts.
+  /// Advances the clock to `now`, and returns whether the run has exceeded its limit.
+  ///
+  /// `read` samples the processes. Where it returns nil, as on a system without such data, all real time counts.
   mutating func isOver(at now: TimeInterval, reading read: () -> ProcessActivity?) -> Bool {
-    let interval: TimeInterval = min(limit / Self.looksPerLimit, Self.longestInterval)
-    guard now - lookedAt >= interval else { return seconds > limit }
+    let interval: TimeInterval = min(limit / Self.samplesPerLimit, Self.longestInterval)
+    guard now - sampledAt >= interval else { return seconds > limit }
     // A much longer gap means that this process has stood still as well.
-    let elapsed: TimeInterval = min(now - lookedAt, 2 * Self.longestInterval)
-    lookedAt = now
+    let elapsed: TimeInterval = min(now - sampledAt, 2 * Self.longestInterval)
+    sampledAt = now
     guard let activity = read() else {
       seconds += elapsed
       return seconds > limit

@@ -1,0 +1,87 @@
+package import OrreryPlatform
+import Synchronization
+package import Terminal
+
+/// The limits on time and memory that bind every phase of a command: set-up, runs and reporting.
+package struct WorkLimits: Sendable {
+  /// For how many seconds after the deadline or a signal a command may still save and print what it has.
+  package static let grace: TimeInterval = 2
+  /// The least time for a step such as reading a scenario or telling a story, which a short `--run-timeout` is not
+  /// meant to cut off.
+  private static let leastSecondsOfStep: TimeInterval = 5
+  /// The default of `--run-timeout`.
+  ///
+  /// A lower one would end hung runs sooner, and cut off more runs that are only slow.
+  private static let defaultSecondsOfRun: TimeInterval = 120
+  /// The default of `--run-memory`, which ends a run that allocates without bound before it exhausts the machine.
+  private static let defaultBytesOfRun: Int = 4 << 30
+  /// A thread that has finished its last work, and that `watch` can therefore use again.
+  private static let idleThread: Mutex<WorkThread?> = Mutex(nil)
+
+  /// The time at which the budget of `--for` is used up; nil without that option.
+  package var deadline: Date?
+  /// The value of `--run-timeout` in seconds, if the user gave one.
+  let runTimeout: TimeInterval?
+  /// The value of `--run-memory` in bytes, if the user gave one.
+  private let runMemory: Int?
+
+  package init(deadline: Date? = nil, runTimeout: TimeInterval? = nil, runMemory: Int? = nil) {
+    self.deadline = deadline
+    self.runTimeout = runTimeout
+    self.runMemory = runMemory
+  }
+
+  /// How long a worker may take for one run, in seconds of a `RunClock`.
+  var secondsOfRun: TimeInterval { runTimeout ?? Self.defaultSecondsOfRun }
+  /// How many bytes of memory a worker may hold.
+  package var bytesOfRun: Int { runMemory ?? Self.defaultBytesOfRun }
+
+  /// Whether the deadline has passed or a signal has arrived, so that no further work should begin.
+  package var isOver: Bool { Interrupt.isRequested || deadline.map { Date() >= $0 } ?? false }
+
+  /// The seconds until the grace period after the deadline ends; nil without a deadline.
+  package var secondsLeft: TimeInterval? { deadline.map { $0.timeIntervalSinceNow + Self.grace } }
+
+  /// Whether even the grace period after the deadline has ended, so that work under way must be abandoned.
+  var isGraceOver: Bool { secondsLeft.map { $0 <= 0 } ?? false }
+
+  /// Returns the error for work that was abandoned at a signal or the deadline.
+  ///
+  /// `work` names it, as in "a run".
+  package static func cutOff(_ work: String) -> CommandFailure {
+    Interrupt.exitCode.map { CommandFailure("", code: $0) }
+      ?? CommandFailure(
+        "\(Program.name): gave up \(work): the time of --for is over\n", code: .inconclusive)
+  }
+
+  /// Does work in this process, and throws if it reaches a limit or a signal arrives.
+  ///
+  /// `name` names it in that error.
+  package func watch<Value: Sendable>(
+    _ name: String, work: @escaping @Sendable () -> Result<Value, CommandFailure>
+  ) throws(CommandFailure) -> Value {
+    // Without a handler a signal ends the process, and every verb that has limits installs one.
+    guard Interrupt.isInstalled else { return try work().get() }
+    guard !isGraceOver else { throw Self.cutOff(name) }
+    let watched: WatchedWork = WatchedWork(
+      thread: Self.idleThread.withLock { $0.take() } ?? WorkThread(), seconds: secondsLeft,
+      bytes: max(bytesOfRun, Self.defaultBytesOfRun),
+      workSeconds: runTimeout.map { max($0, Self.leastSecondsOfStep) })
+    let excess: String
+    switch watched.run(work, look: { _ in }) {
+    case .done(let result):
+      Self.idleThread.withLock { $0 = watched.thread }
+      return try result.get()
+    case .interrupted: throw Self.cutOff(name)
+    case .timedOut where isGraceOver: throw Self.cutOff(name)
+    case .timedOut: excess = "it takes longer than --run-timeout"
+    case .outOfMemory: excess = "it needs more memory than --run-memory"
+    }
+    throw CommandFailure("\(Program.name): gave up \(name): \(excess)\n", code: .inconclusive)
+  }
+}
+
+extension CommandFailure {
+  /// Whether this error says that work was abandoned at a limit or a signal, so that earlier results still count.
+  package var isCutOff: Bool { [.inconclusive, .interrupted, .terminated].contains(code) }
+}

@@ -1,0 +1,283 @@
+package import Exploration
+import OrreryPlatform
+import Reporting
+import Supervisor
+package import Terminal
+
+/// A pool of workers that are child processes, so that a run which crashes or hangs cannot end the command.
+///
+/// A question is one line of JSON on a worker's stdin. An answer is JSON on its stdout, followed by an empty line,
+/// because a long line may arrive in pieces.
+///
+/// The pool reports a worker's death only if the system under test caused it. After any other loss of a process it
+/// starts a new one under the same worker number, which callers do not notice; `WorkerLoss` tells the cases apart.
+package struct ProcessWorkers: WorkerPool {
+  /// What `wait` does once a signal has arrived or the command's deadline has passed.
+  package enum Interruption {
+    /// It keeps waiting, because the caller is a campaign that stops the pool itself and accepts undecided runs.
+    case ignored
+    /// It throws: at once after a signal, and otherwise when the grace period after the deadline ends.
+    case thrown
+    /// It throws after one more grace period, in which the caller can save what it has achieved.
+    case deferred
+  }
+
+  private struct Worker {
+    /// The number by which callers know the worker; it stays the same when the process is replaced.
+    let number: Int
+    /// The number of the worker's current process in the `ChildPool`.
+    let child: Int
+    /// The questions that the worker has not answered yet.
+    ///
+    /// It is working on the first one.
+    var questions: [Question] = []
+    var isDismissed: Bool = false
+    /// The part of the next answer that has arrived so far.
+    var partialAnswer: String = ""
+    /// Collects the crash report if the process traps.
+    ///
+    /// Printing each report would bury a campaign's own output.
+    var backtrace: Backtrace = Backtrace()
+    /// Measures the time spent on the current question; nil until the pool first checks the limits for it.
+    var clock: RunClock?
+    /// The limit for which the pool has killed the process, if it has.
+    var exceededLimit: WorkerLoss?
+    /// Whether the current question is being asked for the second time, after a process was lost.
+    var isRetrying: Bool = false
+    /// The progress that the worker has last reported for its current run.
+    var status: ClusterFeed.Status?
+    /// The thread that the worker has last reported as using most of the processor in its current run.
+    var busyThread: String?
+    /// The value of `waited` when the worker gave its last answer.
+    var answeredAt: TimeInterval = 0
+  }
+
+  /// The longest time for which `wait` blocks, and so how soon a caller notices its deadline.
+  private static let pollMilliseconds: Int32 = 50
+  /// The least time between two checks of the workers' limits.
+  ///
+  /// Checking after every answer would slow fast runs.
+  private static let limitCheckInterval: TimeInterval = 0.05
+  /// The most that one poll adds to `waited`.
+  ///
+  /// A longer poll means that the machine was suspended meanwhile.
+  private static let longestCountedPoll: TimeInterval = 1
+  /// The factor by which an ablation may exceed the time limit of a run, since it consists of many reruns.
+  private static let ablationTimeFactor: Double = 10
+  /// How many characters of an answer that cannot be decoded are quoted in the error.
+  private static let mostQuotedCharacters: Int = 200
+
+  /// Called when a worker reports that a run from a snapshot differed from the same run made from the start.
+  package var onSnapshotMismatch: () -> Void = {}
+  /// Called when the pool is stopped, with the question that has been waiting longest for its answer.
+  package var onUnfinished: (Question) -> Void = { _ in }
+
+  private let setup: WorkerSetup
+  private let surroundings: Surroundings
+  private let interruption: Interruption
+  private var pool: ChildPool = ChildPool()
+  private var workers: [Worker] = []
+  private var isStopping: Bool = false
+  /// The pool's own clock: the seconds that it has spent waiting for workers.
+  ///
+  /// It leaves out the time for which the machine was suspended, so that closing a laptop makes no run time out.
+  private var waited: TimeInterval = 0
+  /// The value of `waited` when the pool first saw a signal or the end of the deadline.
+  private var interruptedAt: TimeInterval?
+  /// The value of `waited` when the pool last checked the time and memory of its workers.
+  private var limitsCheckedAt: TimeInterval = 0
+
+  /// Creates a pool without workers; `start` adds them.
+  package init(setup: WorkerSetup, surroundings: Surroundings, interruption: Interruption) {
+    self.setup = setup
+    self.surroundings = surroundings
+    self.interruption = interruption
+    setenv("SWIFT_BACKTRACE", Backtrace.setting, 1)
+  }
+
+  /// The busy worker whose last answer is the oldest.
+  private var slowest: Worker? {
+    workers.filter { !$0.questions.isEmpty }.min { $0.answeredAt < $1.answeredAt }
+  }
+
+  package mutating func start() throws(CommandFailure) -> Int {
+    let child: Int = try spawn()
+    workers.append(Worker(number: child, child: child))
+    return child
+  }
+
+  private mutating func spawn() throws(CommandFailure) -> Int {
+    pool.add(try surroundings.spawnWorker(arguments: setup.arguments))
+  }
+
+  package mutating func ask(_ question: Question, of worker: Int) {
+    assert(setup.scenarios.indices.contains(question.scenario), "no worker has that scenario")
+    guard let index = workers.firstIndex(where: { $0.number == worker }) else { return }
+    workers[index].questions.append(question)
+    // A write can only fail if the process has ended, which `wait` will report.
+    _ = pool.process(workers[index].child)?.send(StableJSON.line(question))
+  }
+
+  package mutating func dismiss(_ worker: Int) {
+    guard let index = workers.firstIndex(where: { $0.number == worker }) else { return }
+    workers[index].isDismissed = true
+    pool.process(workers[index].child)?.closeInput()
+  }
+
+  package mutating func stop() {
+    if !isStopping, let question = slowest?.questions.first { onUnfinished(question) }
+    isStopping = true
+    pool.signal(SIGKILL)
+  }
+
+  package mutating func wait() throws(CommandFailure) -> [WorkerEvent] {
+    var events: [WorkerEvent] = []
+    let began: Date = Date()
+    let childEvents: [ChildPool.Event] = pool.wait(milliseconds: Self.pollMilliseconds)
+    waited += min(max(Date().timeIntervalSince(began), 0), Self.longestCountedPoll)
+    for event in childEvents {
+      switch event {
+      case .line(let child, let line):
+        if let answer = try readOutput(line, of: child) { events.append(answer) }
+      case .errorLine(let child, let line): readError(line, of: child)
+      case .ended(let child, let exit): events += try handleExit(exit, of: child)
+      }
+    }
+    if hasToGiveUp() { throw WorkLimits.cutOff("a run") }
+    enforceLimits()
+    return events
+  }
+
+  private mutating func hasToGiveUp() -> Bool {
+    guard setup.limits.isOver else { return false }
+    let since: TimeInterval = interruptedAt ?? waited
+    interruptedAt = since
+    return switch interruption {
+    case .ignored: false
+    case .thrown: Interrupt.isRequested || setup.limits.isGraceOver
+    case .deferred: waited - since >= WorkLimits.grace
+    }
+  }
+
+  /// Handles a line of a worker's stdout, and returns an event if that line completes an answer.
+  private mutating func readOutput(
+    _ line: String, of child: Int
+  ) throws(CommandFailure) -> WorkerEvent? {
+    guard let index = workers.firstIndex(where: { $0.child == child }) else { return nil }
+    guard line.isEmpty else {
+      workers[index].partialAnswer += line
+      return nil
+    }
+    let text: String = workers[index].partialAnswer
+    guard !workers[index].questions.isEmpty, let answer = StableJSON.read(text, as: Answer.self)
+    else {
+      throw CommandFailure(
+        "\(Program.name): a worker said \"\(text.prefix(Self.mostQuotedCharacters))\"; "
+          + "is it another version of orrery?\n", code: .internalError)
+    }
+    workers[index].partialAnswer = ""
+    workers[index].questions.removeFirst()
+    workers[index].clock = nil
+    // An answer that arrives after a kill for a limit is valid, and the next question is not to blame for the kill.
+    workers[index].exceededLimit = nil
+    workers[index].isRetrying = false
+    workers[index].status = nil
+    workers[index].busyThread = nil
+    workers[index].answeredAt = waited
+    return .answered(worker: workers[index].number, answer)
+  }
+
+  /// Handles a line of a worker's stderr: a heartbeat, a part of a crash report, or output to pass on to the user.
+  private mutating func readError(_ line: String, of child: Int) {
+    guard let index = workers.firstIndex(where: { $0.child == child }) else { return }
+    switch Heartbeat(line: line) {
+    case .restart?: workers[index].clock = nil
+    case .snapshotMismatch?: onSnapshotMismatch()
+    case .busy(let thread)?: workers[index].busyThread = thread
+    case .progress(let status)?: recordProgress(status, ofWorkerAt: index)
+    case nil: if !workers[index].backtrace.read(line) { StandardError.write(line + "\n") }
+    }
+  }
+
+  private mutating func recordProgress(_ status: ClusterFeed.Status, ofWorkerAt index: Int) {
+    // Virtual time is bounded, so a run in which it advances will end. Only a limit that the user chose still applies.
+    if setup.limits.runTimeout == nil, status.time != workers[index].status?.time {
+      workers[index].clock = nil
+    }
+    workers[index].status = status
+    guard let slowest, slowest.child == workers[index].child,
+      let seed = slowest.questions.first?.seed
+    else { return }
+    let text: String = "seed \(RunReport.seedText(seed)), \(status.text)"
+    setup.progressFeed.post(ClusterFeed.Status(time: status.time, text: text))
+  }
+
+  /// Handles the exit of a worker's process, and returns the events that the caller is to see of it.
+  private mutating func handleExit(
+    _ exit: ChildExit, of child: Int
+  ) throws(CommandFailure) -> [WorkerEvent] {
+    guard let index = workers.firstIndex(where: { $0.child == child }) else { return [] }
+    let worker: Worker = workers.remove(at: index)
+    guard !isStopping, !worker.isDismissed || !worker.questions.isEmpty else {
+      return [.left(worker: worker.number)]
+    }
+    guard case .signal(let signal) = exit else {
+      let how: String = worker.questions.isEmpty ? "by itself" : "without an answer"
+      throw CommandFailure("\(Program.name): a worker ended \(how)\n", code: .internalError)
+    }
+    let loss: WorkerLoss = worker.exceededLimit ?? WorkerLoss(worker.backtrace.death(of: signal))
+    let runsPrograms: Bool =
+      worker.questions.first.map { setup.scenarios[$0.scenario].runsPrograms } ?? false
+    if let death = loss.death(runningPrograms: runsPrograms) {
+      return [.died(worker: worker.number, death)]
+    }
+    guard let question = worker.questions.first, worker.isRetrying || !loss.isWorthRetrying else {
+      try replace(worker, asking: worker.questions, isRetrying: !worker.questions.isEmpty)
+      return []
+    }
+    let explanation: WorkerLoss.Explanation = loss.explanation(
+      forSeed: question.seed, busyThread: worker.busyThread)
+    // Only a campaign can count an undecided run. Other callers would take it for nondeterminism, or for a fixed bug.
+    guard interruption == .ignored, case .outcome = question.matter else {
+      throw explanation.failure
+    }
+    try replace(worker, asking: Array(worker.questions.dropFirst()), isRetrying: false)
+    let outcome: Outcome = Outcome(
+      unfinishedIn: setup.scenarios[question.scenario].name, seed: question.seed,
+      because: explanation.sentence)
+    return [.answered(worker: worker.number, .outcome(outcome))]
+  }
+
+  /// Gives a worker a new process under its old number, and asks that process the open questions.
+  private mutating func replace(_ worker: Worker, asking questions: [Question], isRetrying: Bool)
+    throws(CommandFailure)
+  {
+    let child: Int = try spawn()
+    workers.append(
+      Worker(number: worker.number, child: child, isRetrying: isRetrying, answeredAt: waited))
+    for question in questions { ask(question, of: worker.number) }
+    if worker.isDismissed { dismiss(worker.number) }
+  }
+
+  /// Kills the process of every worker whose current run has exceeded its time or its memory.
+  private mutating func enforceLimits() {
+    guard waited - limitsCheckedAt > Self.limitCheckInterval else { return }
+    limitsCheckedAt = waited
+    for (index, worker) in workers.enumerated() where worker.exceededLimit == nil {
+      guard let question = worker.questions.first, let process = pool.process(worker.child) else {
+        continue
+      }
+      let factor: Double =
+        if case .ablation = question.matter { Self.ablationTimeFactor } else { 1 }
+      var clock: RunClock =
+        worker.clock ?? RunClock(limit: setup.limits.secondsOfRun * factor, at: waited)
+      if clock.isOver(at: waited, reading: { ProcessActivity(of: process.identifier) }) {
+        workers[index].exceededLimit = .outOfTime
+      } else if WatchedWork.heldBytes(by: process.identifier) > setup.limits.bytesOfRun {
+        workers[index].exceededLimit = .outOfMemory
+      }
+      workers[index].clock = clock
+      if workers[index].exceededLimit != nil { process.signal(SIGKILL) }
+    }
+  }
+}

@@ -1,0 +1,220 @@
+import Determinism
+package import Exploration
+import OrreryPlatform
+import Reporting
+import Simulation
+package import Supervisor
+import Terminal
+
+/// Answers questions about real servers inside a worker process, by branching runs from snapshots to save their boot.
+///
+/// A branch that differed from the same run made from the start would go unnoticed. So every finding, and a sample
+/// of the other branches, is compared with such a run. The shrinker makes that comparison itself, for its result.
+package final class SnapshotWorker: @unchecked Sendable {
+  /// The snapshots of one run, from which modified reruns of that run branch, such as those without some fault.
+  private struct Reruns {
+    let scenario: Int
+    let seed: UInt64
+    /// The outcome of the unmodified run, made from the start.
+    let original: Outcome
+    let brancher: Brancher
+    /// The number of questions that have been answered from these snapshots.
+    var answerCount: Int = 0
+
+    func outcome(of rerun: Rerun, fromBoot: Bool = false) -> Outcome? {
+      let (text, _) = brancher.answer(
+        StableJSON.line(rerun), takesSnapshots: !rerun.isFuture && !fromBoot, fromBoot: fromBoot)
+      return StableJSON.read(text, as: Outcome.self)
+    }
+  }
+
+  /// Whether workers may use snapshots, which the user can forbid with `ORRERY_SNAPSHOTS=off`.
+  package static var isEnabled: Bool { setting != "off" }
+
+  /// The value of `ORRERY_SNAPSHOTS`: `off` disables snapshots, and `log` prints a line for each restore.
+  private static let setting: String? = ProcessInfo.processInfo.environment["ORRERY_SNAPSHOTS"]
+  /// The first branch of a scenario that is checked.
+  ///
+  /// It comes early, so that even a short campaign has a check.
+  private static let firstSample: Int = 2
+  /// The number of branches from one check to the next.
+  ///
+  /// Each check costs a whole run, with its boot.
+  private static let sampleInterval: Int = 50
+  /// The reason that is given for an undecided run whose branch differed from its run from the start.
+  private static let mismatchReason: String =
+    "the run differed when it began at a snapshot; set ORRERY_SNAPSHOTS=off"
+
+  private let scenarios: [any WorkerScenario]
+  /// Whether the scenarios are tests of one cluster, which share their boots and are sampled together.
+  private let sharesBoots: Bool
+  private let progressFeed: ClusterFeed
+  /// Makes the runs of a campaign and of the shrinker, which are asked for with a whole `Question`.
+  private lazy var runs: Brancher = makeBrancher { [scenarios] text, context in
+    guard let question = StableJSON.read(text, as: Question.self) else {
+      preconditionFailure("this process has encoded the question")
+    }
+    scenarios[question.scenario].adoptNodeNames()
+    return scenarios[question.scenario].underTest(in: context).answer(question).outcome
+  }
+  /// The snapshots of the run whose reruns were last asked for.
+  private var reruns: Reruns?
+  /// For each scenario, the number of branches until the next check.
+  private var countdowns: [Int]
+  private var lastBoot: (scenario: Int, number: UInt64)?
+  /// False once a branch has differed; every later run is then made from the start.
+  private var isTrusted: Bool = true
+  /// The reasons for running without a snapshot that have been printed, so that each is printed once.
+  private var printedReasons: [String] = []
+
+  /// Creates the snapshot logic of a worker.
+  ///
+  /// Each forked branch reports the progress that it finds in `progressFeed`.
+  package init(_ scenarios: [any WorkerScenario], sharesBoots: Bool, progressFeed: ClusterFeed) {
+    precondition(!scenarios.isEmpty, "a worker has a scenario")
+    self.scenarios = scenarios
+    self.sharesBoots = sharesBoots
+    self.progressFeed = progressFeed
+    countdowns = scenarios.map { _ in Self.firstSample }
+  }
+
+  /// Answers a question from snapshots, or returns nil if the caller has to make the runs from the start.
+  package func answer(_ question: Question) -> Answer? {
+    guard scenarios[question.scenario].runsServers, isTrusted else { return nil }
+    let experiment: Experiment = scenarios[question.scenario].experiment
+    switch question.matter {
+    case .outcome(nil) where experiment.runsPerBoot > 1 || sharesBoots:
+      return checkedOutcome(of: question).map(Answer.outcome)
+    case .outcomeOf:
+      let text: String = runs.answer(StableJSON.line(question), takesSnapshots: true).text
+      return StableJSON.read(text, as: Outcome.self).map(Answer.outcome) ?? .refused
+    case .ablation(let since):
+      let record: RunRecord = experiment.run(seed: question.seed)
+      return rerunning(question, original: record.outcome) { branching in
+        .ablation(
+          record.outcome.finding.map { Ablation(of: $0, in: record, of: branching, since: since) })
+      }
+    case .futures(let turn, let finding):
+      return rerunning(question, original: experiment.run(seed: question.seed).outcome) {
+        .count($0.count(of: finding, from: turn))
+      }
+    default: return nil
+    }
+  }
+
+  /// Makes a campaign's run as a branch, and repeats it from the start if it has a finding or is in the sample.
+  private func checkedOutcome(of question: Question) -> Outcome? {
+    let (text, isBranch) = runs.answer(StableJSON.line(question), takesSnapshots: false)
+    guard let outcome = StableJSON.read(text, as: Outcome.self) else { return nil }
+    guard isBranch, isSampled(question) || outcome.finding != nil else { return outcome }
+    Heartbeat.restart.send()
+    let original: Outcome = scenarios[question.scenario].experiment.run(seed: question.seed).outcome
+    // Real resources are measured, so the same limit may be exceeded at another event.
+    let isAtLimit: Bool = [outcome, original].allSatisfy {
+      $0.finding?.property == ReplayObstacle.limitsProperty
+    }
+    guard !isAtLimit, !agrees(outcome, with: original), original.finding == nil else {
+      return original
+    }
+    return Outcome(
+      unfinishedIn: original.scenario, seed: original.seed, because: Self.mismatchReason)
+  }
+
+  /// Counts a branch, and returns whether it is to be checked against a run from the start.
+  ///
+  /// If the branch that is due is the first of its boot, the next branch is checked instead. Only a later branch
+  /// can show that an earlier one has left state behind.
+  private func isSampled(_ question: Question) -> Bool {
+    let scenario: Int = sharesBoots ? 0 : question.scenario
+    let boot: (Int, UInt64) = (scenario, question.seed / scenarios[scenario].experiment.runsPerBoot)
+    let followsSibling: Bool = lastBoot.map { $0 == boot } ?? false
+    lastBoot = boot
+    countdowns[scenario] -= 1
+    guard countdowns[scenario] < (followsSibling ? 1 : 0) else { return false }
+    countdowns[scenario] = Self.sampleInterval
+    return true
+  }
+
+  /// Compares a branch with its run from the start, and returns whether snapshots can still be trusted.
+  private func agrees(_ branch: Outcome?, with original: Outcome) -> Bool {
+    if ReplayObstacle(between: original, and: branch) != nil {
+      isTrusted = false
+      Heartbeat.snapshotMismatch.send()
+      Heartbeat.restart.send()
+      printFallback(
+        "seed \(RunReport.seedText(original.seed)) differed when it ran from a snapshot")
+    }
+    return isTrusted
+  }
+
+  /// Calls `work` with an experiment whose reruns are branches; returns nil if a branch cannot reproduce the original.
+  ///
+  /// The unmodified run is checked first, through all of its snapshots. It is checked again from the boot after the
+  /// 1st, 2nd, 4th and 8th answer, and so on, which shows whether the branches have left state behind.
+  private func rerunning(
+    _ question: Question, original: @autoclosure () -> Outcome, work: (Experiment) -> Answer
+  ) -> Answer? {
+    if reruns?.scenario != question.scenario || reruns?.seed != question.seed {
+      reruns = makeReruns(of: question, original: original())
+    }
+    reruns?.answerCount += 1
+    guard let reruns else { return nil }
+    var experiment: Experiment = scenarios[question.scenario].experiment
+    experiment.rerun = { [self] in self.reruns?.outcome(of: $0) }
+    let answer: Answer = work(experiment)
+    guard reruns.answerCount.nonzeroBitCount == 1 else { return answer }
+    Heartbeat.restart.send()
+    let unmodified: Outcome? = reruns.outcome(of: Rerun(), fromBoot: true)
+    return agrees(unmodified, with: reruns.original) ? answer : nil
+  }
+
+  private func makeReruns(of question: Question, original: Outcome) -> Reruns? {
+    let scenario: any WorkerScenario = scenarios[question.scenario]
+    let seed: UInt64 = question.seed
+    guard let simulation = scenario.experiment.simulation?(seed).pinningNemesis(of: seed) else {
+      return nil
+    }
+    let brancher: Brancher = makeBrancher { text, context in
+      scenario.adoptNodeNames()
+      return StableJSON.read(text, as: Rerun.self)?.outcome(
+        of: seed, in: simulation.within(context))
+    }
+    let made: Reruns = Reruns(
+      scenario: question.scenario, seed: seed, original: original, brancher: brancher)
+    return agrees(made.outcome(of: Rerun()), with: original) ? made : nil
+  }
+
+  private func makeBrancher(_ run: @escaping (String, RunContext) -> Outcome?) -> Brancher {
+    let startHeartbeat: () -> Void = { [progressFeed] in Heartbeat.start(reporting: progressFeed) }
+    // All scenarios of a worker have the same context.
+    return Brancher(in: scenarios[0].runContext, prepareBranch: startHeartbeat) {
+      [unowned self] event in
+      switch event {
+      case .fellBack(let reason):
+        printFallback(reason)
+        Heartbeat.restart.send()
+      case .restored(let depth, let replay, let restore) where Self.setting == "log":
+        let (restore, replay) = (Int(restore / .milliseconds(1)), Int(replay / .milliseconds(1)))
+        StandardError.write(
+          "snapshot \(depth) restored in \(restore) ms, after \(replay) ms of replay\n")
+      case .restored: break
+      }
+    } work: { text, context in
+      let outcome: Outcome? = run(text, context)
+      return Brancher.Reply(
+        outcome.map { StableJSON.line($0) } ?? "", isPromising: outcome?.finding != nil)
+    }
+  }
+
+  private func printFallback(_ reason: String) {
+    guard !printedReasons.contains(reason) else { return }
+    printedReasons.append(reason)
+    StandardError.write("note: running without a snapshot: \(reason)\n")
+  }
+}
+
+extension Answer {
+  fileprivate var outcome: Outcome? {
+    if case .outcome(let outcome) = self { outcome } else { nil }
+  }
+}
