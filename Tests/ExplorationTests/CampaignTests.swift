@@ -36,6 +36,41 @@ import Testing
     return received.sorted { $0.run.ordinal < $1.run.ordinal }
   }
 
+  @Test(arguments: UInt64(1)...30)
+  func `tests that share boots get the seeds that they have alone, until they fail`(order: UInt64) {
+    let tests = [scenario("a"), scenario("b", breaking: [12]), scenario("c")]
+    let schedule = SharedBootSchedule(
+      testCount: 3, seeds: .range(10...99), runLimit: 7, runsPerBoot: 2)
+    let workers = schedule.usefulWorkers(of: 1 + Int(order % 6))
+    #expect(workers == min(4, 1 + Int(order % 6)))
+    var campaign = Campaign(
+      of: ["a", "b", "c"], schedule: schedule, workers: workers,
+      in: InlineWorkers(tests, order: order))
+    var runs: [CampaignRun] = []
+    campaign.run(isEnough: { false }, receive: { runs.append($1) })
+    let seeds = (0..<3).map { test in runs.filter { $0.scenario == test }.map(\.seed) }
+    #expect(seeds[0].sorted() == Array(10...16) && seeds[2].sorted() == Array(10...16))
+    #expect(runs.allSatisfy { $0.seed == 10 + $0.ordinal })
+    // Seed 13 follows the failing seed in its boot, and so on the same worker.
+    #expect(seeds[1].contains(12) && !seeds[1].contains(13))
+    if workers == 1 { #expect(runs.map(\.scenario).prefix(6) == [0, 1, 2, 0, 1, 2]) }
+  }
+
+  @Test func `the rest of a shared boot is run after its worker has died`() {
+    let schedule = SharedBootSchedule(
+      testCount: 2, seeds: .range(1...4), runLimit: .max, runsPerBoot: 2)
+    var campaign = Campaign(
+      of: ["a", "b"], schedule: schedule, workers: 1,
+      in: InlineWorkers([scenario("a"), scenario("b")], deadly: [1]))
+    var failures: [String] = []
+    campaign.run(
+      isEnough: { false },
+      receive: { outcome, run in
+        failures.append("\(outcome.scenario)@\(run.seed) \(outcome.verdict)")
+      })
+    #expect(failures == ["a@1 invalid", "b@1 invalid"])
+  }
+
   @Test(arguments: UInt64(1)...50)
   func `every run counts once, whoever runs it and dies of it`(order: UInt64) {
     var dice = Dice(seed: order)

@@ -1,6 +1,7 @@
 import Terminal
 import Benchmarks
 import OrreryPlatform
+import OrreryWorkers
 
 /// What `orrery check FOLDER` costs as users run it, beside the same verdicts in this process.
 ///

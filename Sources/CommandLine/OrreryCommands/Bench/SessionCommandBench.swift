@@ -2,6 +2,7 @@ import Terminal
 import Benchmarks
 import CheckerAudit
 import OrreryPlatform
+import OrreryWorkers
 import Supervisor
 
 /// What `orrery check` costs on a large file of sessions, from the start of its process to the end.

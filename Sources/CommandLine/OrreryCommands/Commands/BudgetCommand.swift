@@ -1,6 +1,7 @@
 import OrreryPlatform
 import Text
 import Exploration
+import OrreryWorkers
 import Reporting
 import Scenarios
 import Terminal

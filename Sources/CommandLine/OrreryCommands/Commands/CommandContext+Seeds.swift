@@ -7,7 +7,6 @@ extension CommandContext {
       product.path(ofScenario: $0) != nil ? nil : try? RunReference($0)
     }
     guard let seed = runs.compactMap(\.self).first?.seed else { return (words, arguments[.seed]) }
-    let verb: String = "\(Program.name) \(arguments.command.name)"
     guard arguments[.seed] == nil else {
       throw CommandFailure("\(verb): SCENARIO@SEED and --seed exclude each other\n", code: .usage)
     }

@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryWorkers
 import Scenarios
 import Synchronization
 import Terminal
@@ -9,6 +10,10 @@ struct CommandContext {
   @Boxed private(set) var arguments: ParsedArguments
   @Boxed private(set) var options: GlobalOptions
   @Boxed private(set) var product: Product
+  /// How runs and findings are shown.
+  ///
+  /// A verb may change it before it hands the context to shared code.
+  var presentation: Presentation
   let output: TerminalCapabilities
   let diagnostics: TerminalCapabilities
   private var capture: CapturedLines?
@@ -17,26 +22,43 @@ struct CommandContext {
     self.arguments = arguments
     self.options = options
     self.product = product
+    presentation = Presentation(arguments)
     output = .probe(descriptor: 1, color: options.color, forcesASCII: options.wantsASCII)
     diagnostics = .probe(descriptor: 2, color: options.color, forcesASCII: options.wantsASCII)
   }
 
-  /// The same with limits on all work with the scenarios that it opens.
+  /// Returns a copy of this context whose limits bind all work on the scenarios that the copy opens.
   func limited(by limits: WorkLimits) -> CommandContext {
-    var product = product
-    product.limits = limits
-    return CommandContext(arguments, options: options, product: product)
+    var context: CommandContext = self
+    context.product.limits = limits
+    return context
   }
 
-  /// Dresses results.
+  /// The program and the verb, such as `orrery fuzz`, with which an error message begins.
+  var verb: String { "\(Program.name) \(arguments.command.name)" }
+
+  /// Whether the command line names a scenario whose nodes are external programs.
+  var namesPrograms: Bool {
+    arguments.positionals.contains { word in
+      let reference: String? =
+        switch word {
+        case .runReference(let run): run.scenario
+        case .text(let text): text
+        default: nil
+        }
+      return reference.flatMap { try? product.scenarioToInspect($0) }?.runsPrograms == true
+    }
+  }
+
+  /// The colours and styles that stdout can show.
   var palette: Palette { Palette(output.colors) }
 
   /// Whether a summary is to list every property by name.
-  var wantsEveryProperty: Bool { arguments.has(.properties) }
+  var wantsEveryProperty: Bool { presentation.listsEveryProperty }
 
   /// Whether every event is to be printed, which would spoil records for machines.
   func wantsLog() throws(CommandFailure) -> Bool {
-    guard arguments.has(.log) else { return false }
+    guard presentation.printsEvents else { return false }
     try requirePeople(for: "--log")
     return true
   }
@@ -65,7 +87,7 @@ struct CommandContext {
     let file = try product.scenario(path)
     guard let capsule = file.scenario.capsule else {
       throw CommandFailure(
-        "\(Program.name) \(arguments.command.name): \(path) is not a capsule\n"
+        "\(verb): \(path) is not a capsule\n"
           + "  a run is named SCENARIO@SEED, or SCENARIO --seed N\n", code: .usage)
     }
     return (file, RunReference(scenario: path, seed: capsule.seed))
@@ -86,7 +108,7 @@ struct CommandContext {
     }
     if let rival = arguments.givenOptions.first(where: ["seed", "runs"].contains) {
       throw CommandFailure(
-        "\(Program.name) \(arguments.command.name): --\(rival) and --seeds exclude each other\n",
+        "\(verb): --\(rival) and --seeds exclude each other\n",
         code: .usage)
     }
     return (.range(range), Int(min(range.upperBound - range.lowerBound, UInt64(Int.max - 1))) + 1)
@@ -105,6 +127,7 @@ struct CommandContext {
     options.color = .never
     var context: CommandContext = CommandContext(arguments, options: options, product: product)
     let capture: CapturedLines = CapturedLines()
+    context.presentation = presentation
     context.capture = capture
     write(context)
     let lines: [String] = capture.lines.withLock { $0 }

@@ -1,6 +1,7 @@
 import Terminal
 import Exploration
 import OrreryPlatform
+import OrreryWorkers
 import Reporting
 
 /// Measures each value of a comparison in a child process, several at a time.

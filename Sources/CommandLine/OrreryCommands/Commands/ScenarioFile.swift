@@ -4,6 +4,7 @@ import OrreryImport
 import OrreryPlatform
 import Text
 import Exploration
+import OrreryWorkers
 import ProtocolKit
 import Scenarios
 import Simulation

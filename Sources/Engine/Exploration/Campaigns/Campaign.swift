@@ -1,153 +1,93 @@
-/// The seeds of a campaign, spread over workers; a worker that dies is a finding.
+/// The loop that spreads the runs of a campaign over workers and collects their outcomes.
+///
+/// A worker that dies during a run is replaced, and its death is that run's finding.
 public struct Campaign<Pool: WorkerPool> {
-  /// How many runs a worker knows ahead; enough to keep it busy while the campaign sleeps.
-  private static var lookahead: Int { 4 }
-
   private struct Worker {
     let number: Int
+    /// The runs that the worker has not answered yet.
+    ///
+    /// It is making the first one.
     var runs: [CampaignRun] = []
-    var isDismissed = false
-    /// The last run that it was given, whose boot it has.
-    var latest: CampaignRun?
-  }
-
-  /// A run's place in a round: a scenario, and which of its turns in the round this is.
-  private struct Turn {
-    let scenario: Int
-    let number: UInt64
+    var isDismissed: Bool = false
+    /// The run that the worker was last given.
+    var latestRun: CampaignRun?
   }
 
   private let scenarios: [String]
-  private let shares: [Int]
-  private let turns: [Turn]
-  private let seeds: CampaignSeeds
-  private let runLimit: UInt64
-  /// The share of the campaign's runs that are made here.
-  private let part: CampaignPart
+  private var schedule: any CampaignSchedule
   private var pool: Pool
   private var workers: [Worker] = []
-  /// Runs that come before the next one: a worker died on an earlier one, or they were missing.
-  private var returned: [CampaignRun] = []
-  private var nextOrdinal: UInt64
-  private var isStopping = false
-  /// That of each scenario, or none if no boots are shared.
-  private var runsPerBoot: [UInt64] = []
-  /// The boots with which each scenario begins, or none at all.
-  private var firstBoots: [[UInt64]] = []
+  private var isStopping: Bool = false
 
-  /// Creates a campaign of at most `runLimit` runs, each of the named scenarios in turn.
+  /// Creates a campaign of at most `runLimit` runs, in which the named scenarios take turns.
   ///
-  /// A scenario has as many turns in each round as its share says, one unless said otherwise. Runs
-  /// that have `ended` before are not made again.
+  /// `shares` holds the number of turns that each scenario has in a round; the default is one each. Runs that have
+  /// already `ended` are not made again.
   public init(
     of scenarios: [String], shares: [Int]? = nil, seeds: CampaignSeeds, runLimit: UInt64,
     without ended: EndedRuns = EndedRuns(), workers count: Int, in pool: Pool
   ) throws(Pool.Failure) {
+    let shares: [Int] = shares ?? scenarios.map { _ in 1 }
+    precondition(shares.count == scenarios.count, "every scenario has a share")
+    let schedule: RoundRobinSchedule = RoundRobinSchedule(
+      shares: shares, seeds: seeds, runLimit: runLimit, without: ended)
+    try self.init(of: scenarios, schedule: schedule, workers: count, in: pool)
+  }
+
+  /// Creates a campaign that makes the runs of a schedule, and starts its workers.
+  package init(
+    of scenarios: [String], schedule: any CampaignSchedule, workers count: Int, in pool: Pool
+  ) throws(Pool.Failure) {
     precondition(!scenarios.isEmpty && count > 0, "a campaign needs a scenario and a worker")
-    let shares = shares ?? scenarios.map { _ in 1 }
-    precondition(shares.count == scenarios.count && shares.allSatisfy { $0 > 0 })
     self.scenarios = scenarios
-    self.shares = shares
-    turns = (0..<(shares.max() ?? 1)).flatMap { number in
-      shares.indices.filter { shares[$0] > number }
-        .map { Turn(scenario: $0, number: UInt64(number)) }
-    }
-    self.seeds = seeds
-    self.runLimit = runLimit
-    part = ended.part
-    nextOrdinal = ended.next
+    self.schedule = schedule
     self.pool = pool
-    returned = ended.missing.reversed().compactMap { run(at: $0) }
     for _ in 0..<count { workers.append(Worker(number: try self.pool.start())) }
   }
 
-  /// Gives the runs that have one boot to one worker; call before the first run.
-  package mutating func shareBoots(
-    of experiments: [Experiment], beginningWith boots: [[UInt64]] = []
-  ) {
-    let sizes: [UInt64] = experiments.map(\.runsPerBoot)
-    runsPerBoot = sizes.contains { $0 > 1 } ? sizes : []
-    firstBoots = boots
-    returned = returned.compactMap { run(at: $0.ordinal) }
-  }
-
-  /// Runs until the seeds are used up or `isEnough` says so; hands out every outcome as it comes.
+  /// Makes runs until none is left or `isEnough` returns true, and passes each outcome to `receive` as it arrives.
   public mutating func run(
     isEnough: () -> Bool, receive: (Outcome, CampaignRun) -> Void
   ) throws(Pool.Failure) {
     while !workers.isEmpty {
       if !isStopping, isEnough() { stop() }
-      for index in workers.indices { assign(to: index) }
+      for index in workers.indices { fillQueue(ofWorkerAt: index) }
       for event in try pool.wait() {
         switch event {
-        case .answered(let worker, .outcome(let outcome)):
-          let run = workers[place(of: worker)].runs.removeFirst()
-          if !isStopping { receive(outcome, run) }
+        case .answered(let number, .outcome(let outcome)):
+          let run: CampaignRun = workers[index(ofWorker: number)].runs.removeFirst()
+          if !isStopping { deliver(outcome, of: run, to: receive) }
         case .answered: preconditionFailure("a worker answered what it was not asked")
-        case .left(let worker): workers.remove(at: place(of: worker))
-        case .died(let worker, let death): try bury(worker, after: death, receive: receive)
+        case .left(let number): workers.remove(at: index(ofWorker: number))
+        case .died(let number, let death): try replace(number, after: death, receive: receive)
         }
       }
     }
   }
 
-  /// Ends every worker; the runs that they are at do not count.
+  /// Ends every worker.
+  ///
+  /// The runs that are under way do not count.
   private mutating func stop() {
     isStopping = true
     pool.stop()
   }
 
-  private func place(of worker: Int) -> Int {
-    guard let place = workers.firstIndex(where: { $0.number == worker }) else {
-      preconditionFailure("news of worker \(worker), which has ended")
+  private func index(ofWorker number: Int) -> Int {
+    guard let index = workers.firstIndex(where: { $0.number == number }) else {
+      preconditionFailure("news of worker \(number), which has ended")
     }
-    return place
+    return index
   }
 
-  private mutating func nextRun() -> CampaignRun? {
-    if let run = returned.popLast() { return run }
-    guard let run = run(at: nextOrdinal) else { return nil }
-    nextOrdinal += part.count
-    return run
-  }
-
-  /// The first run with the worker's boot, else with a boot that no worker has, else with any.
-  private mutating func nextRun(for worker: Worker) -> CampaignRun? {
-    guard let most = runsPerBoot.max() else { return nextRun() }
-    while returned.count < Int(most) * (turns.count + workers.count), let run = run(at: nextOrdinal)
-    {
-      returned.insert(run, at: 0)
-      nextOrdinal += part.count
-    }
-    let hasBoot = { [runsPerBoot] (worker: Worker, run: CampaignRun) -> Bool in
-      let size: UInt64 = runsPerBoot[run.scenario]
-      return worker.latest.map { $0.scenario == run.scenario && $0.seed / size == run.seed / size }
-        ?? false
-    }
-    let place: Int? =
-      returned.lastIndex { hasBoot(worker, $0) }
-      ?? returned.lastIndex { run in !workers.contains { hasBoot($0, run) } }
-    return place.map { returned.remove(at: $0) } ?? returned.popLast()
-  }
-
-  /// The run at a place in the campaign, or nil behind its end.
-  private func run(at ordinal: UInt64) -> CampaignRun? {
-    guard ordinal < runLimit else { return nil }
-    let (round, place) = ordinal.quotientAndRemainder(dividingBy: UInt64(turns.count))
-    let turn = turns[Int(place)]
-    let share = UInt64(shares[turn.scenario])
-    let size: UInt64 = runsPerBoot.isEmpty ? 1 : runsPerBoot[turn.scenario]
-    let chosen: [UInt64] = firstBoots.isEmpty ? [] : firstBoots[turn.scenario]
-    return seeds.seed(round * share + turn.number, runsPerBoot: size, chosen: chosen).map {
-      CampaignRun(ordinal: ordinal, scenario: turn.scenario, seed: $0)
-    }
-  }
-
-  private mutating func assign(to index: Int) {
+  /// Gives a worker as many runs as it may hold, and dismisses it if it has nothing left to do.
+  private mutating func fillQueue(ofWorkerAt index: Int) {
     guard !isStopping, !workers[index].isDismissed else { return }
-    let number = workers[index].number
-    while workers[index].runs.count < Self.lookahead, let run = nextRun(for: workers[index]) {
-      workers[index].latest = run
+    let number: Int = workers[index].number
+    while workers[index].runs.count < schedule.queueLength,
+      let run = schedule.nextRun(forWorkerAt: index, latestRuns: workers.map(\.latestRun))
+    {
+      workers[index].latestRun = run
       workers[index].runs.append(run)
       pool.ask(
         Question(.outcome(planting: nil), scenario: run.scenario, seed: run.seed), of: number)
@@ -158,28 +98,35 @@ public struct Campaign<Pool: WorkerPool> {
     }
   }
 
-  /// A worker that dies takes the first run it has not answered with it; the others are returned.
-  private mutating func bury(
+  private mutating func deliver(
+    _ outcome: Outcome, of run: CampaignRun, to receive: (Outcome, CampaignRun) -> Void
+  ) {
+    schedule.record(outcome, of: run)
+    receive(outcome, run)
+  }
+
+  /// Reports a worker's death as the finding of the run that it was making, and starts another worker.
+  private mutating func replace(
     _ number: Int, after death: Death, receive: (Outcome, CampaignRun) -> Void
   ) throws(Pool.Failure) {
-    let worker = workers.remove(at: place(of: number))
+    let worker: Worker = workers.remove(at: index(ofWorker: number))
     guard !isStopping, !worker.isDismissed else { return }
-    if let culprit = worker.runs.first {
-      let name = scenarios[culprit.scenario]
-      receive(Outcome(trapIn: name, seed: culprit.seed, death: death), culprit)
+    if let fatalRun = worker.runs.first {
+      let name: String = scenarios[fatalRun.scenario]
+      deliver(Outcome(trapIn: name, seed: fatalRun.seed, death: death), of: fatalRun, to: receive)
     }
-    returned += worker.runs.dropFirst()
+    schedule.takeBack(Array(worker.runs.dropFirst()))
     workers.append(Worker(number: try pool.start()))
   }
 }
 
 /// One run of a campaign.
 public struct CampaignRun: Codable, Hashable, Sendable {
-  /// Its place in the campaign, counted from zero.
+  /// The run's position in the campaign, counted from zero.
   public let ordinal: UInt64
-  /// The scenario's place among those of the campaign.
+  /// The index of the run's scenario among those of the campaign.
   public let scenario: Int
-  /// The seed.
+  /// The seed of the run.
   public let seed: UInt64
 
   package init(ordinal: UInt64, scenario: Int, seed: UInt64) {
@@ -188,14 +135,14 @@ public struct CampaignRun: Codable, Hashable, Sendable {
 }
 
 extension Campaign {
-  /// Runs until it is certain which run is the first with a finding, whatever the number of workers.
+  /// Makes runs until the failing run with the lowest ordinal is known, which no number of workers can change.
   ///
-  /// Returns it with its outcome, or nil if there is none or `isEnough` said so before; `receive` is called
-  /// for every run that ends.
+  /// Returns that run with its outcome, or nil if no run has failed by the end or by the time `isEnough` returns
+  /// true. `receive` is called for every run that ends.
   public mutating func firstFinding(
     isEnough: () -> Bool, receive: () -> Void = {}
   ) throws(Pool.Failure) -> (outcome: Outcome, run: CampaignRun)? {
-    var ended = EndedRuns(of: part)
+    var ended = EndedRuns(of: schedule.part)
     var witness: (outcome: Outcome, run: CampaignRun)?
     try run(
       isEnough: { isEnough() || witness.map { ended.reaches($0.run.ordinal) } ?? false },

@@ -17,6 +17,8 @@ public struct CampaignReview {
   public var failsOnKnown = true
   /// The command that repeats the run of a scenario and a seed.
   public var replayOfRun: (String, UInt64) -> String = { "\($0)@\(RunReport.seedText($1))" }
+  /// The scenarios whose seeds do not repeat their runs, for which `replayOfRun` gives a shell comment.
+  package var unreplayableScenarios: [String] = []
   /// A path as the root of the repository sees it.
   public var repositoryPath: (String) -> String = { $0 }
   /// The products' words for the keys of each scenario that states its settings under their names.
@@ -71,13 +73,15 @@ public struct CampaignReview {
   }
 
   /// How much was found in how many runs, and what keeps that from being a pass.
-  public var headline: String {
+  public var headline: String { headlineClauses.joined(separator: ", ") }
+
+  /// The clauses of the headline, between which a line may be broken.
+  package var headlineClauses: [String] {
     let known = result.groups.count { isKnown($0) == true }
     let split =
       baseline == nil || result.groups.isEmpty
       ? [] : ["\(result.groups.count - known) new", "\(known) known"]
-    return ([result.headline] + split + anomalyCounts + (isInconclusive ? ["inconclusive"] : []))
-      .joined(separator: ", ")
+    return [result.headline] + split + anomalyCounts + (isInconclusive ? ["inconclusive"] : [])
   }
 
   /// Whether the baseline has a finding; nil without a baseline.

@@ -1,4 +1,5 @@
 import Exploration
+import OrreryWorkers
 import Reporting
 import Supervisor
 import Terminal
@@ -11,23 +12,25 @@ struct CampaignCoverage {
   private let collector: FunctionCoverage
   private var calmRuns: Int = 0
 
-  /// Makes the runs without faults; nil unless coverage is asked for.
-  init?(of files: [ScenarioFile], in context: CommandContext) throws(CommandFailure) {
-    guard context.arguments.has(.coverage) || context.arguments[.lcov] != nil else { return nil }
+  /// Makes the runs without faults, and returns nil if the options do not ask for coverage.
+  init?(of files: [ScenarioFile], options: CampaignOptions, in context: CommandContext)
+    throws(CommandFailure)
+  {
+    guard options.measuresCoverage else { return nil }
     guard files.contains(where: \.runsServers) else {
       throw CommandFailure(
-        "\(Program.name) fuzz: --coverage and --lcov need a scenario of real servers\n",
+        "\(context.verb): --coverage and --lcov need a scenario of real servers\n",
         code: .usage)
     }
-    guard !context.arguments.has(.resume) else {
+    guard !options.resumes else {
       throw CommandFailure(
-        "\(Program.name) fuzz: coverage is not stored, so it cannot go with --resume\n",
+        "\(context.verb): coverage is not stored, so it cannot go with --resume\n",
         code: .usage)
     }
     do throws(ProgramFailure) {
       collector = try FunctionCoverage()
     } catch {
-      throw CommandFailure(badInput: "\(Program.name) fuzz: coverage \(error)\n")
+      throw CommandFailure(badInput: "\(context.verb): coverage \(error)\n")
     }
     if !context.options.isQuiet {
       StandardError.write("for coverage, first some runs without faults\n")

@@ -1,28 +1,33 @@
 import Determinism
+import Exploration
 import OrreryPlatform
 
-/// When a campaign ends; one that is gone on with keeps its limits, unless it is given others.
+/// The limits at which a campaign ends.
+///
+/// They are stored in its results, so that a resumed campaign can keep them.
 struct CampaignLimits: Codable, Equatable {
-  /// How many runs it has at the most, counted over all of its parts.
+  /// The greatest number of runs, counted over all shards.
   var runs: Int?
-  /// How long each of its processes may take.
+  /// The real time that each process of the campaign may take.
   var seconds: TimeInterval?
-  /// For how long nothing new may be seen.
+  /// For how long the campaign goes on without seeing a new behaviour.
   var quiet_seconds: TimeInterval?
 }
 
 extension CampaignLimits {
-  init(_ arguments: ParsedArguments, otherwise earlier: CampaignLimits?) {
-    self.init(
-      runs: arguments[.runs], seconds: arguments[.budget]?.timeInterval,
-      quiet_seconds: arguments[.untilQuiet]?.timeInterval)
-    guard self == CampaignLimits() else {
-      // More time for one part does not give it more runs than the others have.
-      if arguments[.part] != nil { runs = runs ?? earlier?.runs }
+  /// The number of runs of a campaign that has neither a limit nor a range of seeds, and would otherwise never end.
+  private static let defaultRuns: Int = 1_000
+
+  /// Takes the limits from the options if those have any, and otherwise from the resumed campaign or the default.
+  init(_ options: CampaignOptions, resuming earlier: CampaignLimits?) {
+    guard options.limits == CampaignLimits() else {
+      self = options.limits
+      // More time for one shard does not give it more runs than the other shards have.
+      if options.part != nil { runs = runs ?? earlier?.runs }
       return
     }
-    // Without any limit a campaign has a thousand runs.
-    self = earlier ?? CampaignLimits(runs: arguments[.seeds] == nil ? 1_000 : nil)
+    let hasRange: Bool = if case .range? = options.seeds { true } else { false }
+    self = earlier ?? CampaignLimits(runs: hasRange ? nil : Self.defaultRuns)
   }
 }
 

@@ -3,11 +3,13 @@ import Exploration
 import OrreryPlatform
 import Reporting
 
-/// What a campaign writes for engines of continuous integration, beside its own output.
+/// Writes a campaign's report files, and on GitHub Actions its annotations and its job summary.
 struct CampaignOutputs {
+  private let paths: ReportPaths
   private let context: CommandContext
 
-  init(_ context: CommandContext) {
+  init(to paths: ReportPaths, in context: CommandContext) {
+    self.paths = paths
     self.context = context
   }
 
@@ -18,27 +20,31 @@ struct CampaignOutputs {
     isOnGitHub ? ProcessInfo.processInfo.environment["GITHUB_STEP_SUMMARY"] : nil
   }
 
-  /// Refuses places where no report could or may be written, before any is.
-  func prepare(also others: [OptionName<String>] = []) throws(CommandFailure) {
+  /// Refuses every path to which a report cannot or may not be written, before any report is written.
+  func prepare() throws(CommandFailure) {
     _ = try KeptFindings()
     if let summaryPath { try FileClaims.claim(summaryPath, as: Self.summaryRole) }
-    for option in [OptionName.junit, .sarif, .page] + others {
-      if let path = context.arguments[option] { try OutputFile.prepare(path, as: option.role) }
-    }
+    let reports: [(option: OptionName<String>, path: String?)] = [
+      (.junit, paths.junit), (.sarif, paths.sarif), (.page, paths.page), (.lcov, paths.lcov),
+    ]
+    for case (let option, let path?) in reports { try OutputFile.prepare(path, as: option.role) }
   }
 
-  /// Writes the reports that were asked for, and those that the surroundings can show.
+  /// Writes the reports that were asked for, and those that GitHub Actions shows if the campaign runs there.
   func write(_ review: CampaignReview, of header: CampaignHeader) throws(CommandFailure) {
     var findings = try KeptFindings()
     findings.add(review.result, of: header)
-    try write(.junit) { JUnitReport(review, replay: header.replay).text }
-    try write(.sarif) {
+    try write(.junit, to: paths.junit) { JUnitReport(review, replay: header.replay).text }
+    try write(.sarif, to: paths.sarif) {
       StableJSON.line(SarifReport(review, replay: header.replay, file: header.file)) + "\n"
     }
-    if let coverage = review.coverage { try write(.lcov) { coverage.lcov } }
-    try write(.page) {
+    if let coverage = review.coverage { try write(.lcov, to: paths.lcov) { coverage.lcov } }
+    try write(.page, to: paths.page) {
       // A range of seeds is its own limit, and excludes --runs.
-      let limit = header.seeds.hasPrefix("--seeds") ? "" : " --runs \(review.result.runs)"
+      let limit: String =
+        if case .range? = CampaignSeeds(option: header.seeds) { "" } else {
+          " --runs \(review.result.runs)"
+        }
       let command = header.command + limit
       let examples = PageExamples(header: header, context: context).all(of: review.result)
       return CampaignPage(review, command: command, examples: examples, replay: header.replay).html
@@ -54,13 +60,15 @@ struct CampaignOutputs {
       as: Self.summaryRole)
   }
 
-  private func write(_ option: OptionName<String>, text: () -> String) throws(CommandFailure) {
-    guard let path = context.arguments[option] else { return }
+  private func write(_ option: OptionName<String>, to path: String?, text: () -> String)
+    throws(CommandFailure)
+  {
+    guard let path else { return }
     try OutputFile.write(text(), to: path, as: option.role)
   }
 }
 
 extension OptionName<String> {
-  /// What the file of this option is to a command.
+  /// The words by which an error refers to the file that this option names.
   fileprivate var role: String { "the file of --\(text)" }
 }

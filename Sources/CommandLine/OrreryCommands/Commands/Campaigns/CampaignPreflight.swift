@@ -1,24 +1,25 @@
 import Exploration
+import OrreryWorkers
 import Reporting
 import Terminal
 
-/// What a campaign does before its own runs: the canary, and the capsules that are kept of its scenarios.
+/// The checks before a campaign's own runs: finding planted bugs (canaries), and replaying saved capsules.
 struct CampaignPreflight {
   let context: CommandContext
   /// What became of the capsules that were replayed.
   private(set) var kept: [CapsuleReplay.Result] = []
-  /// What failed, or was not done in time.
+  /// A sentence for each planted bug that was missed, and for each check that did not end in time.
   private(set) var omissions: [String] = []
 
   init(context: CommandContext) {
     self.context = context
   }
 
-  /// Does both; false if the canary shows that the campaign would prove little.
+  /// Makes the checks, and returns false if a planted bug was missed, since the campaign would then prove little.
   mutating func run(
-    _ files: [ScenarioFile], seeds: CampaignSeeds, capsules: [String]
+    _ files: [ScenarioFile], seeds: CampaignSeeds, plantsCanaries: Bool, capsules: [String]
   ) throws(CommandFailure) -> Bool {
-    if context.arguments.has(.canary) {
+    if plantsCanaries {
       omissions = try missedByCanary(files, seeds: seeds)
       guard omissions.isEmpty else { return false }
     }
@@ -28,7 +29,7 @@ struct CampaignPreflight {
     return true
   }
 
-  /// Plants bugs in the campaign's own scenarios; tells what came of it, and returns what it missed.
+  /// Plants bugs in the campaign's own scenarios, prints each result, and returns a sentence for each miss.
   private func missedByCanary(
     _ files: [ScenarioFile], seeds: CampaignSeeds
   ) throws(CommandFailure) -> [String] {

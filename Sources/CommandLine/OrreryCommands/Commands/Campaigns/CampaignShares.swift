@@ -1,5 +1,6 @@
 import Exploration
 import OrreryPlatform
+import OrreryWorkers
 import Scenarios
 import Terminal
 
@@ -8,7 +9,9 @@ struct CampaignShares {
   let files: [ScenarioFile]
   let seeds: CampaignSeeds
 
-  /// Without `--balance`: a scenario that varies has many configurations to search.
+  /// The shares without `--balance`.
+  ///
+  /// A scenario that varies gets more turns, since it has many configurations.
   ///
   /// Where the seeds are given, every scenario has each of them once.
   var usual: [Int] {
@@ -19,7 +22,9 @@ struct CampaignShares {
     }
   }
 
-  /// With `--balance`: the pilot has the campaign's own first seeds, so every part computes the same shares.
+  /// Returns the shares for `--balance`, from a pilot campaign that finds out which scenarios reach rare marks.
+  ///
+  /// The pilot has the campaign's own first seeds, so every shard computes the same shares.
   func balanced(for header: CampaignHeader, in context: CommandContext) throws(CommandFailure)
     -> [Int]
   {
@@ -27,13 +32,15 @@ struct CampaignShares {
     let runs: Int = MarkBalance.pilotRuns * files.count
     if !context.options.isQuiet {
       StandardError.write(
-        "\(Program.name) fuzz: a pilot of \(runs) runs finds out which marks are rare\n")
+        "\(context.verb): a pilot of \(runs) runs finds out which marks are rare\n")
     }
     var balance: MarkBalance = MarkBalance(scenarios: files.count)
+    let schedule: RoundRobinSchedule = RoundRobinSchedule(
+      shares: files.map { _ in 1 }, seeds: seeds, runLimit: UInt64(runs),
+      runsPerBoot: files.map(\.experiment.runsPerBoot), firstBoots: header.firstBoots)
     var pilot: Campaign<ProcessWorkers> = try Campaign(
-      of: files.map(\.scenario.name), seeds: seeds, runLimit: UInt64(runs), workers: header.jobs,
+      of: files.map(\.scenario.name), schedule: schedule, workers: header.jobs,
       in: ProcessWorkers(files, interruption: .ignored, usesSnapshots: true))
-    pilot.shareBoots(of: files.map(\.experiment), beginningWith: header.firstBoots)
     try pilot.run(
       isEnough: { Interrupt.isRequested || context.product.limits.isOver },
       receive: { outcome, run in balance.add(outcome.marks.map(\.name), of: run.scenario) })

@@ -4,7 +4,7 @@ import OrreryPlatform
 import Reporting
 import Terminal
 
-/// The result of a campaign.
+/// Prints the summary of a campaign, as text for people, as tab-separated rows or as a JSON record.
 struct CampaignText {
   private static let leastRunsForEstimate: Int = 20
 
@@ -39,15 +39,17 @@ struct CampaignText {
     }
   }
 
-  /// Writes the text with the runner's commands; a shell comment, which says that none can replay a run, stays.
+  /// Writes the text with the test runner's replay command in place of Orrery's, for every run that can be replayed.
   private func writeForRunner(in context: CommandContext) {
-    func command(for own: String, seed: UInt64) -> String {
-      own.hasPrefix("#") ? own : context.runnerReplay(of: seed) ?? own
-    }
     var changed: CampaignReview = review
-    changed.replayOfRun = { command(for: review.replayOfRun($0, $1), seed: $1) }
-    let text: CampaignText = CampaignText(changed, in: context, effort: effort) {
-      command(for: replay($0), seed: $0.example.seed)
+    changed.replayOfRun = { scenario, seed in
+      let isReplayable: Bool = !review.unreplayableScenarios.contains(scenario)
+      return (isReplayable ? context.runnerReplay(of: seed) : nil)
+        ?? review.replayOfRun(scenario, seed)
+    }
+    let text: CampaignText = CampaignText(changed, in: context, effort: effort) { group in
+      let isReplayable: Bool = group.example.replayObstacle == nil
+      return (isReplayable ? context.runnerReplay(of: group.example.seed) : nil) ?? replay(group)
     }
     text.writeText()
   }
@@ -94,8 +96,7 @@ struct CampaignText {
     let cost: String =
       "(\(result.virtualTime.rounded) simulated, "
       + "\(TextLayout.counted(result.events, noun: "event")), \(effort))"
-    let lines: [String] = TextLayout.wrap(
-      items: review.headline.split(separator: ", ").map(String.init), width: width)
+    let lines: [String] = TextLayout.wrap(items: review.headlineClauses, width: width)
     let fits: Bool = (lines.last ?? "").count + cost.count < width
     context.print(
       lines.map { context.palette.apply(style, to: $0) }.joined(separator: "\n")

@@ -1,23 +1,27 @@
 import Exploration
 import OrreryPlatform
+import OrreryWorkers
 import Reporting
 import Scenarios
 import Terminal
 
 /// `--verify-every`: repeats a sample of a campaign's runs in another process.
 struct CampaignVerification {
-  let context: CommandContext
+  /// One in this many runs is repeated in CI, which adds one per cent to the runs of a campaign.
+  private static let intervalInCI: Int = 100
 
-  /// How many runs there are for one that is run again elsewhere; zero for none.
-  var every: Int {
-    if let every = context.arguments[.verifyEvery] { return every }
-    // Where nobody looks on, a campaign should notice by itself that its seeds mean nothing.
-    return ProcessInfo.processInfo.environment["CI"] == nil ? 0 : 100
+  /// The interval of the sample if the options give none; zero means that no run is repeated.
+  ///
+  /// Nobody replays the seeds of a passing campaign in CI, so there it has to notice nondeterminism by itself.
+  static var defaultInterval: Int {
+    ProcessInfo.processInfo.environment["CI"] == nil ? 0 : intervalInCI
   }
 
-  /// Runs the sample again in another process; the first run that differs.
-  func differs(
-    _ sample: DeterminismSample, files: [ScenarioFile]
+  let context: CommandContext
+
+  /// Repeats the sampled runs in another process, and returns the first one that differs.
+  func firstMismatch(
+    in sample: DeterminismSample, of files: [ScenarioFile]
   ) throws(CommandFailure) -> CampaignRun? {
     guard !sample.runs.isEmpty, !Interrupt.isRequested else { return nil }
     do throws(CommandFailure) {
@@ -31,6 +35,7 @@ struct CampaignVerification {
     }
   }
 
+  /// Prints that a run has differed, and returns that failure as a check for the campaign's reports.
   func tell(_ run: CampaignRun, files: [ScenarioFile]) -> SideCheck {
     let file = files[run.scenario]
     let replay: String =

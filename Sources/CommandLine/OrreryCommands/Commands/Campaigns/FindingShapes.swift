@@ -2,6 +2,7 @@ import Terminal
 import Determinism
 import Exploration
 import OrreryPlatform
+import OrreryWorkers
 import Scenarios
 
 /// The small runs behind one signature, told apart by the faults that they need.

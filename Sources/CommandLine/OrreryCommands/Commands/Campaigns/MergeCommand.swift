@@ -22,7 +22,8 @@ struct MergeCommand {
       StandardError.write(
         "\(part.path) holds several campaigns; only the last counts, from line \(part.start) on\n")
     }
-    try CampaignOutputs(context).prepare()
+    let outputs: CampaignOutputs = CampaignOutputs(to: ReportPaths(context.arguments), in: context)
+    try outputs.prepare()
     guard let result = Self.merged(parts) else {
       throw CommandFailure(
         badInput: "\(parts[0].path):1:1: error: no run of this campaign was recorded\n"
@@ -35,7 +36,7 @@ struct MergeCommand {
     let text = CampaignText(review, in: context, effort: effort, replay: header.replay)
     text.write()
     text.writeNextStep()
-    try CampaignOutputs(context).write(review, of: header)
+    try outputs.write(review, of: header)
     for omission in review.omissions { StandardError.write(omission + "\n") }
     return .worst([
       RunCommand.code(of: result.verdict), review.omissions.isEmpty ? .clean : .inconclusive,

@@ -1,6 +1,7 @@
 import Terminal
 import Exploration
 import OrreryPlatform
+import OrreryWorkers
 import Reporting
 
 /// The last campaign in a file of results, as far as it was written down.

@@ -8,6 +8,22 @@ import Reporting
 /// Whatever ends the process, `kill -9` included, every finding before that is in the file, and what was
 /// not written yet is made again by a campaign that goes on with it.
 final class ResultsFile {
+  /// The ways to say where a campaign's results go.
+  enum Location {
+    /// The results go into the file at this path.
+    case file(String)
+    /// The results go into the folder at this path, which gets one file for each shard.
+    case folder(String)
+
+    /// Returns the path of the file that holds the results of a shard.
+    func path(of part: CampaignPart) -> String {
+      switch self {
+      case .file(let path): path
+      case .folder(let path): "\(path)/part-\(part.number)\(ResultsFile.suffix)"
+      }
+    }
+  }
+
   private static let suffix = ".jsonl"
   /// One role for reading and appending: a campaign may add to its own baseline.
   static let role = "a results file"
@@ -27,12 +43,6 @@ final class ResultsFile {
     descriptor = try Self.open(path)
     if lseek(descriptor.number, 0, SEEK_END) > 0 { try dropTornLine() }
     if !goesOn { append(header) }
-  }
-
-  /// The file that the command line names, by itself or as that of a part in a folder.
-  static func path(by arguments: ParsedArguments) -> String? {
-    arguments[.results]
-      ?? arguments[.out].map { "\($0)/part-\((arguments[.part] ?? .all).number)\(suffix)" }
   }
 
   /// The files that a path means: itself, or those of all parts in a folder.

@@ -1,6 +1,7 @@
 import Determinism
 import Exploration
 import OrreryPlatform
+import OrreryWorkers
 import Scenarios
 import Terminal
 import Text

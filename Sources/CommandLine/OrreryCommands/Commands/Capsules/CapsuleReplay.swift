@@ -1,6 +1,7 @@
 import Determinism
 import Exploration
 import OrreryPlatform
+import OrreryWorkers
 import Reporting
 import Scenarios
 import Simulation
@@ -46,6 +47,8 @@ struct CapsuleReplay {
     let state: State
     /// What that rests on.
     let detail: String
+    /// Whether `detail` is an error about the file, whose lines point at a column and so must not be wrapped.
+    var isDetailPreformatted: Bool = false
     /// The scenario, and the run that still fails.
     var failure: (file: ScenarioFile, outcome: Outcome)?
     /// How external programs and their surroundings differ from the record, if the run is another one.
@@ -206,7 +209,7 @@ struct CapsuleReplay {
       throw failure
     }
     try ScenarioFile.refuseLaterVersion(at: path)
-    return Result(path: path, state: .stale, detail: failure.text)
+    return Result(path: path, state: .stale, detail: failure.text, isDetailPreformatted: true)
   }
 
   private static func maker(of capsule: Capsule) -> String {
@@ -251,9 +254,8 @@ struct CapsuleReplay {
       let style: Style = result.state == .fixed ? .ok : result.state == .stale ? .caution : .failure
       let state = context.palette.apply(style, to: TextLayout.padded(result.state.rawValue, to: 15))
       context.print("\(state)  \(result.path)")
-      // A complaint about a file has lines of its own, one of which points at the place.
       let lines =
-        result.state == .stale && result.detail.contains("\n")
+        result.isDetailPreformatted
         ? result.detail.split(separator: "\n").map(String.init)
         : TextLayout.wrap(result.detail, width: 74)
       for part in lines { context.print("      " + part) }

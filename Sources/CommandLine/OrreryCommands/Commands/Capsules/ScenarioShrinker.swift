@@ -2,6 +2,7 @@ import Terminal
 import Determinism
 import Exploration
 import OrreryPlatform
+import OrreryWorkers
 import Scenarios
 
 /// Makes a scenario smaller for as long as a run of it breaks the same property in the same way.

@@ -59,16 +59,12 @@ struct MaelstromCommand {
         "\(Program.name) maelstrom: --\(flag.rawValue) is for a single run\n"
           + "  replay --log shows the messages and stderr of a campaign's finding\n", code: .usage)
     }
-    var values: [String: ParsedValue] = ["seed": .unsigned(seed), "runs": .integer(runs)]
-    for option in [OptionName.jobs, .width] {
-      values[option.text] = arguments[option].map(ParsedValue.integer)
-    }
-    let fuzz = ParsedArguments(
-      command: .fuzz, positionals: [.text(file.path)],
-      flags: [FlagName.noStory, .noDiagram, .properties].filter(arguments.has).map(\.rawValue),
-      values: values)
-    return try FuzzCommand(
-      context: CommandContext(fuzz, options: context.options, product: context.product)
-    ).run()
+    var options: CampaignOptions = CampaignOptions(of: .named([file.path]))
+    options.seeds = .drawn(from: seed)
+    options.limits.runs = runs
+    options.jobs = arguments[.jobs] ?? options.jobs
+    let campaign: FinishedCampaign = try CampaignRunner.run(options, in: context)
+    try CampaignReporter(campaign).write()
+    return campaign.exitCode
   }
 }

@@ -3,6 +3,7 @@ import Exploration
 import Histories
 import Maelstrom
 import OrreryPlatform
+import OrreryWorkers
 import Reporting
 import Scenarios
 import Simulation

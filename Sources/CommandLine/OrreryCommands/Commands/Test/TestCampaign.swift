@@ -3,53 +3,85 @@ import OrreryPlatform
 import Reporting
 import Terminal
 
-/// What a campaign of `orrery test` does differently: how long it lasts, and that it answers test by test.
+/// The campaign of `orrery test`, which has consecutive seeds, ends soon by default, and reports test by test.
 struct TestCampaign {
-  private static let usualRuns: Int = 100
-  /// Without limits it ends after this time, once it has had two seeds that starve a thread.
-  private static let usualSeconds: TimeInterval = 60
+  /// The number of runs without `--runs` or `--for`, in which a test that fails once in 20 runs almost always shows.
+  private static let defaultRuns: Int = 100
+  /// The number of seeds with only `--for`, which is more than any campaign can make.
+  private static let unlimitedRuns: Int = 1_000_000_000
+  /// Without `--runs` or `--for` the campaign ends after this time, so that a slow suite gets an answer soon.
+  private static let defaultSeconds: TimeInterval = 60
+  /// The default time limit only applies after this many runs, which include two seeds that starve a thread.
   private static let leastRuns: Int = 8
-  private static let (mostRows, mostExamples): (Int, Int) = (20, 3)
+  /// Without `--seed` the first seed is drawn from this range, so that replay commands are short.
+  private static let firstSeeds: ClosedRange<UInt64> = 1...0xffff_ffff
+  /// The summary shows this many failing tests, to stay readable; `--junit` lists all.
+  private static let mostRows: Int = 20
+  /// The summary shows this many of the ways in which one test fails.
+  private static let mostExamples: Int = 3
+  /// The summary names this many of the tests that always pass.
+  private static let mostPassingNames: Int = 6
 
-  let seeds: ClosedRange<UInt64>
-  private let hasLimit: Bool
+  private var context: CommandContext
   private let began: Date = Date()
-  /// The words of the repeat command before and after its seed.
-  private let repetition: (options: [String], command: [String])
 
-  init(_ arguments: ParsedArguments) {
-    let isTimed: Bool = arguments[.budget] != nil
-    let count: Int = arguments[.runs] ?? (isTimed ? 1_000_000_000 : Self.usualRuns)
-    let first: UInt64 = arguments[.seed] ?? UInt64.random(in: 1...0xffff_ffff)
-    seeds = first...(first + min(UInt64(count - 1), .max - first))
-    hasLimit = isTimed || arguments[.runs] != nil
-    let options: [String] = [OptionName<String>.with, .faults].flatMap { option in
-      arguments[option].map { ["--\(option.text)", $0] } ?? []
-    }
-    repetition = (options, arguments.words)
+  init(_ context: CommandContext) {
+    self.context = context
+    // The summary gives a replay command for each failure, and that command tells the story.
+    self.context.presentation.tellsStories = false
   }
 
-  func reasonToStop(_ result: CampaignResult) -> String? {
-    guard !hasLimit, result.runs >= Self.leastRuns else { return nil }
+  /// Runs the campaign of the scenario that `orrery test` has written, and reports its result.
+  func run(scenarioAt path: String) throws(CommandFailure) -> ExitCode {
+    var campaign: FinishedCampaign = try CampaignRunner.run(options(for: path), in: context)
+    campaign.review.replayOfRun = { replay($1) }
+    // The tests start after the boot, so few boots leave nothing about them untested.
+    campaign.review.bootShortages = []
+    if context.options.wantsJSON || context.options.wantsPlain {
+      try CampaignReporter(campaign).write()
+    } else {
+      try CampaignReporter(campaign).write {
+        writeSummary(campaign.review, effort: campaign.effort)
+      }
+    }
+    return campaign.exitCode
+  }
+
+  /// Returns the campaign options on the command line, with `--seed` and `--runs` turned into a range of seeds.
+  private func options(for path: String) throws(CommandFailure) -> CampaignOptions {
+    var options: CampaignOptions = try CampaignOptions(of: .named([path]), readingFrom: context)
+    let isTimed: Bool = options.limits.seconds != nil
+    if !isTimed, options.limits.runs == nil { options.reasonToStop = defaultReasonToStop }
+    let count: Int = options.limits.runs ?? (isTimed ? Self.unlimitedRuns : Self.defaultRuns)
+    let first: UInt64 =
+      if case .drawn(let base)? = options.seeds { base } else { UInt64.random(in: Self.firstSeeds) }
+    options.seeds = .range(first...(first + min(UInt64(count - 1), .max - first)))
+    options.limits.runs = nil
+    options.printsHeading = false
+    return options
+  }
+
+  /// Returns why a campaign without `--runs` or `--for` has to stop, or nil if it may go on.
+  private func defaultReasonToStop(_ result: CampaignResult) -> String? {
+    guard result.runs >= Self.leastRuns else { return nil }
     guard result.unknown.count < result.runs else { return "no run could be judged" }
-    let isOver: Bool = Date().timeIntervalSince(began) >= Self.usualSeconds
+    let isOver: Bool = Date().timeIntervalSince(began) >= Self.defaultSeconds
     return isOver ? "a minute is over; --runs or --for searches longer" : nil
   }
 
-  /// The tests start after the boot, so that few boots leave nothing about them untested.
-  func amend(_ review: inout CampaignReview) {
-    review.replayOfRun = { replay($1) }
-    review.bootShortages = []
-  }
-
-  /// The command that repeats a run; it needs no file, so it also works in another checkout.
+  /// Returns the command that repeats a run.
+  ///
+  /// It names no file, so it also works in another checkout.
   private func replay(_ seed: UInt64) -> String {
-    CommandText.line(
-      ["test"] + repetition.options + ["--replay", SeedText.format(seed), "--"]
-        + repetition.command, permissions: [])
+    let options: [String] = [OptionName<String>.with, .faults].flatMap { option in
+      context.arguments[option].map { ["--\(option.text)", $0] } ?? []
+    }
+    let run: [String] = ["--replay", SeedText.format(seed), "--"] + context.arguments.words
+    return CommandText.line(["test"] + options + run, permissions: [])
   }
 
-  func write(_ review: CampaignReview, effort: String, in context: CommandContext) {
+  /// Prints the counts, a row for each flaky or failing test, and the notes about what was and was not tested.
+  private func writeSummary(_ review: CampaignReview, effort: String) {
     let table: TestTable = TestTable(review.result)
     let text: LabelledText = LabelledText(context: context, margin: 0, indent: 10)
     let isPass: Bool = table.rows.isEmpty && review.gaps.isEmpty
@@ -87,7 +119,9 @@ struct TestCampaign {
 
   private func notes(on table: TestTable, of review: CampaignReview) -> [(String, [String])] {
     let omitted: Int = table.rows.count - Self.mostRows
-    let names: [String] = TextLayout.first(6, of: table.passing).map { "\(PrintableText($0))" }
+    let names: [String] = TextLayout.first(Self.mostPassingNames, of: table.passing).map {
+      "\(PrintableText($0))"
+    }
     let isSilent: Bool = table.passingCount == nil && table.rows.isEmpty && table.runs > 0
     let uncounted: [String] =
       isSilent ? ["the command, by its exit code; its output has no count of tests"] : []

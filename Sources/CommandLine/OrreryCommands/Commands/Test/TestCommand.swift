@@ -10,7 +10,9 @@ import Text
 
 /// `orrery test`: a test command becomes a scenario file, which is then run like any other.
 struct TestCommand {
-  /// The run that measures a suite; its seed starves no thread.
+  /// The seed of the run that measures how long a suite takes.
+  ///
+  /// It starves no thread, which would stretch that time.
   private static let calmSeed: UInt64 = 1
 
   let context: CommandContext
@@ -28,11 +30,19 @@ struct TestCommand {
       scenario.addFaults(of: preset, lasting: try length(of: scenario))
     }
     let path: String = try scenario.write()
-    guard let seed = context.arguments[.replay] else { return try campaign(of: path) }
-    let arguments: ParsedArguments = ParsedArguments(
-      command: .run, positionals: [.text(path)],
-      flags: [FlagName.inProcess, .follow].map(\.rawValue), values: ["seed": .unsigned(seed)])
-    return try RunCommand(context: delegating(arguments)).run()
+    guard let seed = context.arguments[.replay] else {
+      return try TestCampaign(context).run(scenarioAt: path)
+    }
+    return try replay(seed, ofScenarioAt: path)
+  }
+
+  /// Repeats one run in this process, and shows what the tests print while they run.
+  private func replay(_ seed: UInt64, ofScenarioAt path: String) throws(CommandFailure) -> ExitCode
+  {
+    var following: CommandContext = context
+    following.presentation.followsLogs = true
+    return try RunCommand(context: following)
+      .runInProcess(context.product.scenario(path), seed: seed, keepsFiles: false, wantsLog: false)
   }
 
   private func refuseContradictions() throws(CommandFailure) {
@@ -44,16 +54,10 @@ struct TestCommand {
       "\(Program.name) test: --replay and --\(rival) exclude each other\n", code: .usage)
   }
 
+  /// Returns the part of a scenario that describes the servers of `--with`; it is empty without that option.
   private func servers() throws(CommandFailure) -> JSON5Value {
     guard let text = context.arguments[.with] else { return .object(of: []) }
-    do throws(CommandFailure) {
-      return try TestServices(text, for: context.arguments.words, in: context).scenario
-    } catch {
-      // The reader of Compose files speaks for `new`.
-      let name: String = Program.name
-      throw CommandFailure(
-        error.text.replacing("\(name) new:", with: "\(name) test:"), code: error.code)
-    }
+    return try TestServices(text, for: context.arguments.words, in: context).scenario
   }
 
   /// How long the tests take in virtual time, without faults.
@@ -68,20 +72,5 @@ struct TestCommand {
     return try ServerRerun(
       of: Self.calmSeed, in: file, for: context, label: "timing the tests without faults"
     ).record.outcome.virtualTime
-  }
-
-  private func campaign(of path: String) throws(CommandFailure) -> ExitCode {
-    let given: ParsedArguments = context.arguments
-    let campaign: TestCampaign = TestCampaign(given)
-    var values: [String: ParsedValue] = ["seeds": .seedRange(campaign.seeds)]
-    for name in ["for", "jobs", "junit"] { values[name] = given.values[name] }
-    let arguments: ParsedArguments = ParsedArguments(
-      command: .fuzz, positionals: [.text(path)], flags: [FlagName.noStory.rawValue], values: values
-    )
-    return try FuzzCommand(context: delegating(arguments), of: campaign).run()
-  }
-
-  private func delegating(_ arguments: ParsedArguments) -> CommandContext {
-    CommandContext(arguments, options: context.options, product: context.product)
   }
 }

@@ -2,6 +2,7 @@ import Terminal
 import Determinism
 import Exploration
 import OrreryPlatform
+import OrreryWorkers
 import Scenarios
 
 /// What campaigns make of one known bug: whether they find it from fresh seeds, and how soon.

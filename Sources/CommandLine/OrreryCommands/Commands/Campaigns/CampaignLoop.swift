@@ -1,0 +1,128 @@
+import Exploration
+import OrreryPlatform
+import OrreryWorkers
+import Reporting
+import Terminal
+
+/// Makes the runs of a campaign in worker processes, and keeps the tallies and the progress display up to date.
+struct CampaignLoop {
+  /// The results of all runs so far.
+  private(set) var standing: CampaignStanding
+  /// The runs that are to be repeated in another process, to check that they are deterministic.
+  private(set) var sample: DeterminismSample
+  let boots: BootTally
+  let cost: CampaignCost = CampaignCost()
+
+  private let header: CampaignHeader
+  private let files: [ScenarioFile]
+  private let servers: ServerFindings
+  private var extent: CampaignExtent
+  private var progress: CampaignProgress
+
+  /// Creates the loop of a new campaign, or of one that goes on from the standing that it has recorded.
+  init(
+    _ header: CampaignHeader, of files: [ScenarioFile], within extent: CampaignExtent,
+    since began: Date, resuming recorded: CampaignStanding?, verifyingEvery interval: Int,
+    servers: ServerFindings, in context: CommandContext
+  ) {
+    self.header = header
+    self.files = files
+    self.extent = extent
+    self.servers = servers
+    standing = recorded ?? CampaignStanding(of: files.map(\.experiment), part: extent.part)
+    sample = DeterminismSample(every: interval)
+    boots = BootTally(files)
+    progress = CampaignProgress(context, began: began, extent: extent, from: standing.result)
+  }
+
+  /// Gives the scenarios their runs in turns.
+  ///
+  /// Each new finding is repeated once, and then recorded and announced.
+  mutating func runInTurns(
+    recordingIn results: ResultsFile?, baseline: Baseline?
+  ) throws(CommandFailure) {
+    let schedule: RoundRobinSchedule = RoundRobinSchedule(
+      shares: header.shares ?? CampaignShares(files: files, seeds: extent.seeds).usual,
+      seeds: extent.seeds, runLimit: extent.runLimit ?? .max, without: standing.ended,
+      runsPerBoot: files.map(\.experiment.runsPerBoot), firstBoots: header.firstBoots)
+    var reruns: FindingReruns = FindingReruns()
+    try run(schedule, workers: header.jobs, recordingIn: results, baseline: baseline) {
+      (loop, outcome, run) in
+      loop.add(outcome, of: run, verifiedBy: &reruns)
+    }
+    results?.save(standing, isOver: !Interrupt.isRequested)
+  }
+
+  /// Runs every scenario, each a test of the same cluster, from the same boots; returns a result for each test.
+  ///
+  /// A branch from a boot's snapshot equals the run from the start, so the seed of one test replays without the others.
+  mutating func runOnSharedBoots() throws(CommandFailure) -> [CampaignResult] {
+    let schedule: SharedBootSchedule = SharedBootSchedule(
+      testCount: files.count, seeds: extent.seeds, runLimit: extent.runLimit ?? .max,
+      runsPerBoot: files[0].experiment.runsPerBoot, firstBoots: header.firstBoots[0])
+    var tests: [CampaignStanding] = files.map { CampaignStanding(of: [$0.experiment], part: .all) }
+    let workers: Int = schedule.usefulWorkers(of: header.jobs)
+    try run(schedule, workers: workers, recordingIn: nil, baseline: nil) { (loop, outcome, run) in
+      // The tests have the same ordinals, so the total numbers the runs in the order in which they end.
+      let numbered: CampaignRun = CampaignRun(
+        ordinal: UInt64(loop.standing.result.runs), scenario: run.scenario, seed: run.seed)
+      _ = loop.standing.add(outcome, of: numbered)
+      loop.sample.add(outcome, of: numbered)
+      return tests[run.scenario].addFindings(of: outcome, in: run)
+    }
+    return tests.map(\.result)
+  }
+
+  /// Makes the runs of a schedule until a limit is reached.
+  ///
+  /// `tally` adds an outcome to the loop's results, and returns the new findings that can be announced at once.
+  private mutating func run(
+    _ schedule: any CampaignSchedule, workers: Int, recordingIn results: ResultsFile?,
+    baseline: Baseline?,
+    tally: (inout CampaignLoop, Outcome, CampaignRun) -> [CampaignResult.Group]
+  ) throws(CommandFailure) {
+    cost.begin(of: files, after: standing.result)
+    var campaign: Campaign<ProcessWorkers> = try Campaign(
+      of: header.scenarios, schedule: schedule, workers: workers, in: boots.makeWorkers())
+    var reason: String?
+    func announce(_ group: CampaignResult.Group) {
+      let replay: String = header.replay(group)
+      results?.save(CampaignReport.FindingRecord(group, replay: replay), in: standing)
+      progress.announce(group, replay: replay, isNew: baseline?.isNew(group) ?? true)
+    }
+    try campaign.run(
+      isEnough: {
+        progress.show(standing.result)
+        reason = extent.reasonToStop(standing.result)
+        // Workers that are about to be stopped must not compete with a rerun.
+        guard reason == nil else { return true }
+        for group in servers.check(&standing) { announce(group) }
+        results?.saveIfDue(standing)
+        return false
+      },
+      receive: { outcome, run in
+        boots.add(run)
+        for group in tally(&self, outcome, run) { announce(group) }
+      })
+    cost.end()
+    for group in servers.check(&standing) { announce(group) }
+    progress.end(because: reason ?? "all of its runs are made")
+    progress.suggestFollowing(boots.unfinished, among: files, hasResults: standing.result.runs > 0)
+  }
+
+  /// Adds an outcome to the standing, and returns its new findings unless they are findings of real servers.
+  ///
+  /// Repeating a run of real servers is slow, so their findings wait in `servers` until the loop has time for that.
+  private mutating func add(
+    _ outcome: Outcome, of run: CampaignRun, verifiedBy reruns: inout FindingReruns
+  ) -> [CampaignResult.Group] {
+    let file: ScenarioFile = files[run.scenario]
+    if file.realTimeNotice == nil { sample.add(outcome, of: run) }
+    let new: [CampaignResult.Group] = standing.addFindings(
+      of: reruns.verifying(outcome, of: file), in: run)
+    guard file.runsServers, outcome.finding != nil else { return new }
+    servers.add(outcome, of: file, founding: new)
+    if let first = new.first { progress.announce(unchecked: first.example) }
+    return []
+  }
+}

@@ -1,0 +1,22 @@
+/// The files to which a campaign writes its reports.
+///
+/// A report whose path is nil is not written.
+struct ReportPaths {
+  /// The path of the JUnit XML report.
+  var junit: String?
+  /// The path of the SARIF report for code scanning.
+  var sarif: String?
+  /// The path of the HTML report.
+  var page: String?
+  /// The path of the LCOV tracefile with the functions that the runs have reached.
+  var lcov: String?
+}
+
+extension ReportPaths {
+  /// Reads the paths from those of `--junit`, `--sarif`, `--page` and `--lcov` that the verb declares.
+  init(_ arguments: ParsedArguments) {
+    self.init(
+      junit: arguments[ifDeclared: .junit], sarif: arguments[ifDeclared: .sarif],
+      page: arguments[ifDeclared: .page], lcov: arguments[ifDeclared: .lcov])
+  }
+}
