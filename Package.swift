@@ -91,7 +91,7 @@ let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration:
 /// Large modules in which campaigns spend little time: they are optimised for size.
 let cold: Set<String> = [
   "OrreryServers", "OrreryImages", "OrreryCapture", "OrreryCommands", "Reporting", "CheckerAudit",
-  "OrreryDrivers", "Maelstrom", "Scenarios", "OrreryImport", "OrreryRunners", "OrreryServerStories",
+  "OrreryDrivers", "Maelstrom", "Scenarios", "OrreryImport", "OrreryRunners", "OrreryServerStories", "OrreryWorkers",
 ]
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 
@@ -253,9 +253,17 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     ]
   ),
   (
+    "OrreryWorkers",
+    [
+      "Reporting", "Terminal", "Exploration", "Simulation", "Supervisor", "OrreryLinux",
+      "OrreryPlatform", "Determinism",
+    ]
+  ),
+  (
     "OrreryCommands",
     [
       "OrreryImport",
+      "OrreryWorkers",
       "Benchmarks", "SystemKit", "Reporting", "Terminal", "Scenarios", "Text", "Traces",
       "Exploration", "CheckerAudit", "PropertyCheckers", "Checking", "Histories", "Simulation",
       "ProtocolKit", "Determinism", "Maelstrom", "Supervisor", "OrreryPlatform", "OrreryExhaustion",
@@ -306,7 +314,7 @@ let forTests: Set<String> = ["OrreryReplay", "OrreryConcurrency", "OrreryTesting
 /// What has no public declaration, and comes with the modules that use it.
 let unlisted: Set<String> = [
   "OrreryCapture", "OrreryDrivers", "OrreryServers", "OrreryDisk", "OrreryImages", "OrreryTCP",
-  "OrreryLinux", "OrreryImport", "OrreryRunners", "OrreryServerStories",
+  "OrreryLinux", "OrreryImport", "OrreryRunners", "OrreryServerStories", "OrreryWorkers",
 ]
 
 /// Families of systems, each in a folder of its own below `Sources/Systems`, and the families whose
@@ -463,7 +471,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
     [
       "OrreryCommands", "orrery", "Reporting", "Terminal", "Scenarios", "Text", "Determinism",
       "Supervisor", "TestKit", "CheckerAudit", "OrreryPlatform", "OrreryWorkbench", "Consensus",
-      "Catalog", "SystemKit", "OrreryImport",
+      "Catalog", "SystemKit", "OrreryImport", "OrreryWorkers",
     ]
   ),
   ("ProgramTests", ["orrery", "Simulation", "Supervisor", "OrreryLinux", "OrreryWorkbench"]),

@@ -1,3 +1,4 @@
+import OrreryWorkers
 import Testing
 
 @testable import OrreryCommands

@@ -6,6 +6,7 @@ enum Laws {
     "Terminal": ["Synchronization"], "Supervisor": ["Synchronization"],
     "OrreryLinux": ["Synchronization"], "OrreryImages": ["Synchronization"],
     "OrreryCommands": ["Dispatch", "Synchronization"], "OrreryTesting": ["Testing"],
+    "OrreryWorkers": ["Dispatch", "Synchronization"],
     "OrreryReplay": ["Testing"], "OrreryHosts": ["Distributed", "Testing"],
     "OrreryConcurrency": ["Runtime", "Testing", "XCTest", "_Concurrency"],
   ]

@@ -86,7 +86,7 @@ struct TidyTests {
     // No module specialises their code.
     let exempt: Set<String> = Self.supervision.union([
       "OrreryConcurrency", "OrreryTesting", "OrreryDrivers", "OrreryServers", "OrreryImport", "OrreryRunners", "Reporting",
-      "OrreryServerStories",
+      "OrreryServerStories", "OrreryWorkers",
     ])
     for file in Repository.sources where !exempt.contains(file.module) {
       let imports = file.code.lines.filter { $0.hasPrefix("package import ") }.map(String.init)

@@ -2,6 +2,7 @@ import Terminal
 public import OrreryExhaustion
 import OrreryLinux
 import OrreryPlatform
+import OrreryWorkers
 import Reporting
 import Supervisor
 import Synchronization

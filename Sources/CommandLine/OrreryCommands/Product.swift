@@ -1,6 +1,7 @@
 import Exploration
 import OrreryExhaustion
 import OrreryPlatform
+import OrreryWorkers
 import Scenarios
 import Simulation
 import SystemKit

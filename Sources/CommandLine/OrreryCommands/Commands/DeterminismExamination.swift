@@ -1,5 +1,6 @@
 import Terminal
 import Exploration
+import OrreryWorkers
 import Scenarios
 
 /// Compares runs with those of workers in surroundings that must not matter.

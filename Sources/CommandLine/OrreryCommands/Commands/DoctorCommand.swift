@@ -3,6 +3,7 @@ import Text
 import CheckerAudit
 import Exploration
 import OrreryLinux
+import OrreryWorkers
 import Reporting
 import Scenarios
 import Simulation

@@ -2,6 +2,7 @@ import Determinism
 import Exploration
 import OrreryExhaustion
 import OrreryPlatform
+import OrreryWorkers
 import Reporting
 import Terminal
 import Text

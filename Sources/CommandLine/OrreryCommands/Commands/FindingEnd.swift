@@ -29,7 +29,9 @@ struct FindingEnd {
     self.context = context
   }
 
-  private var width: Int { max(40, context.arguments[.width] ?? min(context.output.width, 80)) }
+  private var width: Int {
+    max(40, context.presentation.storyWidth ?? min(context.output.width, 80))
+  }
 
   /// Ends the output about one run.
   func write(_ outcome: Outcome, story: Story?, replay: String?) {

@@ -1,6 +1,7 @@
 import Determinism
 import Exploration
 import OrreryCapture
+import OrreryWorkers
 import Reporting
 import Scenarios
 import Simulation

@@ -4,6 +4,7 @@ import OrreryPlatform
 import Scenarios
 import Exploration
 import Histories
+import OrreryWorkers
 import Reporting
 import Simulation
 import Supervisor
@@ -25,7 +26,15 @@ struct RunCommand {
     guard context.arguments.has(.inProcess) else {
       return try runInChild(file, seed: seed)
     }
-    var files = ServerFiles(context: context, file: file, keepsAlways: context.arguments.has(.keep))
+    return try runInProcess(
+      file, seed: seed, keepsFiles: context.arguments.has(.keep), wantsLog: wantsLog)
+  }
+
+  /// Makes one run in this process, and prints its verdict and its story; it reads no option of the verb `run`.
+  func runInProcess(_ file: ScenarioFile, seed: UInt64, keepsFiles: Bool, wantsLog: Bool)
+    throws(CommandFailure) -> ExitCode
+  {
+    var files = ServerFiles(context: context, file: file, keepsAlways: keepsFiles)
     try files.prepare()
     let (record, repetition) = try run(seed, leaving: &files, wantsLog: wantsLog)
     ScenarioFile.reportHiddenField(in: record)

@@ -1,6 +1,7 @@
 import Determinism
 import OrreryServerStories
 import Exploration
+import OrreryWorkers
 import Reporting
 import Scenarios
 import Simulation
@@ -18,7 +19,7 @@ struct StoryTelling {
 
   /// Whether a story is wanted at all.
   var isWanted: Bool {
-    (!context.options.isQuiet || context.options.runner != nil) && !context.arguments.has(.noStory)
+    (!context.options.isQuiet || context.options.runner != nil) && context.presentation.tellsStories
   }
 
   /// The story of a run, or nil if it is not wanted or nothing is violated.
@@ -100,8 +101,8 @@ struct StoryTelling {
       return
     }
     let layout = StoryText(
-      story, width: context.arguments[.width] ?? min(context.output.width, 80),
-      hasDiagram: hasDiagram && !context.arguments.has(.noDiagram),
+      story, width: context.presentation.storyWidth ?? min(context.output.width, 80),
+      hasDiagram: hasDiagram && context.presentation.drawsDiagrams,
       isASCII: !context.output.usesUnicode)
     context.print()
     show(layout.lines)

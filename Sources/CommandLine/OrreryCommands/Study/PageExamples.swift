@@ -1,6 +1,7 @@
 import OrreryServerStories
 import Determinism
 import Exploration
+import OrreryWorkers
 import Reporting
 import Scenarios
 import Simulation
@@ -17,11 +18,7 @@ struct PageExamples {
 
   /// A finding whose story cannot be told keeps its place on the page, without one.
   func all(of result: CampaignResult) -> [CampaignPage.Example] {
-    // `merge` has no such flag.
-    let hasFlag = context.arguments.command.options.contains {
-      $0.name == FlagName.noStory.rawValue
-    }
-    if hasFlag, context.arguments.has(.noStory) { return [] }
+    guard context.presentation.tellsStories else { return [] }
     // A run that ended its process would end this one too.
     let groups = result.groups.filter {
       $0.example.property != "no-trap" && !$0.example.isExhaustion && $0.example.isFurther != true

@@ -32,9 +32,9 @@ struct Baseline {
     Finding.entries(forKnown: signature, test: subject?.test, suite: subject?.suite)
   }
 
-  /// Reads the file that the command line names; nil if it names none.
-  init?(_ context: CommandContext) throws(CommandFailure) {
-    guard let path = context.arguments[.baseline] else { return nil }
+  /// Reads the results file at a path; nil without a path.
+  init?(at path: String?) throws(CommandFailure) {
+    guard let path else { return nil }
     self.path = path
     for (number, line) in try ResultsFile.lines(at: path).enumerated() {
       guard let record = StableJSON.read(line, as: Record.self) else {
@@ -126,10 +126,6 @@ struct BaselineRecord: Encodable {
 /// Which findings count as a failure of the campaign.
 enum FindingsPolicy: String, CaseIterable {
   case any, new, none
-
-  init(_ context: CommandContext) {
-    self = context.arguments[.failOn].flatMap(Self.init(rawValue:)) ?? .any
-  }
 
   /// Whether a campaign found what it must not; without a baseline everything is new.
   func isBroken(by result: CampaignResult, since baseline: Baseline?) -> Bool {

@@ -38,12 +38,12 @@ struct CampaignHeader: Codable {
   /// What the runs of each scenario of external programs depend on; absent without any.
   let programs: [String: ProgramRecord]?
 
-  init(_ files: [ScenarioFile], extent: CampaignExtent, jobs: Int, arguments: ParsedArguments) {
+  init(_ files: [ScenarioFile], extent: CampaignExtent, options: CampaignOptions) {
     scenarios = files.map(\.scenario.name)
     references = files.map(\.reference)
     self.files = files.map(\.path)
     seeds = extent.seeds.option
-    self.jobs = jobs
+    jobs = options.jobs
     part = extent.part
     digests = files.map(\.digest.description)
     limits = extent.limits
@@ -61,8 +61,8 @@ struct CampaignHeader: Codable {
     }
     boots = chosen.isEmpty ? nil : Dictionary(chosen) { first, _ in first }
     run_limits = [
-      arguments[.runTimeout].map { "--run-timeout \(DurationText.format($0))" },
-      arguments[.runMemory].map { "--run-memory \(max(1, $0 >> 20))MiB" },
+      options.runTimeout.map { "--run-timeout \(DurationText.format($0))" },
+      options.runMemory.map { "--run-memory \(max(1, $0 >> 20))MiB" },
     ].compactMap(\.self)
   }
 
@@ -88,8 +88,10 @@ struct CampaignHeader: Codable {
   func review(of result: CampaignResult) -> CampaignReview {
     var review = CampaignReview(result)
     let diverging = result.groups.filter { $0.example.replayObstacle != nil }.map(\.scenario)
+    let unreplayable: [String] = diverging + (real_time ?? [])
+    review.unreplayableScenarios = unreplayable
     review.replayOfRun = { scenario, seed in
-      guard !(diverging + (real_time ?? [])).contains(scenario) else { return "# not replayable" }
+      guard !unreplayable.contains(scenario) else { return "# not replayable" }
       return replay(run(of: scenario, seed: seed))
     }
     review.productNames = (product_settings ?? [:]).mapValues(ProductNames.init)

@@ -1,6 +1,7 @@
 import Determinism
 import Exploration
 import OrreryPlatform
+import OrreryWorkers
 import Reporting
 import Scenarios
 import Terminal
@@ -12,6 +13,8 @@ struct CampaignStories {
   /// The most stories that a campaign tells.
   static let most = 10
 
+  /// The time that shrinking may take for each finding; nil to shrink none.
+  var timeToShrink: Nanoseconds?
   private let result: CampaignResult
   private let context: CommandContext
   private let files: [ScenarioFile]
@@ -108,7 +111,7 @@ struct CampaignStories {
     of group: CampaignResult.Group, in file: ScenarioFile
   ) -> [FindingShapes.Shape] {
     // Every attempt at a run without end would take longer than there is for all.
-    guard let patience = context.arguments[.shrink], !group.example.isExhaustion else { return [] }
+    guard let patience = timeToShrink, !group.example.isExhaustion else { return [] }
     guard !file.limits.isOver else {
       StandardError.write(WorkLimits.cutOff("shrinking \(group.example.signature)").text)
       return []

@@ -1,5 +1,6 @@
 import Terminal
 import Exploration
+import OrreryWorkers
 
 /// Reruns the first finding of each signature in a new process, before its replay command is printed.
 ///

@@ -1,4 +1,5 @@
 import Exploration
+import OrreryWorkers
 import Reporting
 import Scenarios
 import Terminal

@@ -2,6 +2,7 @@ import Checking
 import Determinism
 import Dispatch
 import OrreryPlatform
+import OrreryWorkers
 import Reporting
 import Terminal
 

@@ -1,6 +1,7 @@
 import Checking
 import Histories
 import OrreryPlatform
+import OrreryWorkers
 import Synchronization
 import Terminal
 

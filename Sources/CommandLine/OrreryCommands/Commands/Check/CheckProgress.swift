@@ -1,5 +1,6 @@
 import Histories
 import OrreryPlatform
+import OrreryWorkers
 import Terminal
 
 /// What `orrery check` shows while it works: a status line on a terminal, plain lines elsewhere.

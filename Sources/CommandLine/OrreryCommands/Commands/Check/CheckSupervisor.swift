@@ -1,5 +1,6 @@
 import Terminal
 import OrreryPlatform
+import OrreryWorkers
 import Reporting
 
 /// `orrery check` with several histories: a worker judges them in order and prints the results.

@@ -1,6 +1,7 @@
 import Terminal
 import Checking
 import OrreryPlatform
+import OrreryWorkers
 
 /// `orrery check-worker`: judges the histories that a `CheckSupervisor` names, each within its own limits.
 ///

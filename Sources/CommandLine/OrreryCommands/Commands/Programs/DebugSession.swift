@@ -1,5 +1,6 @@
 import Exploration
 import OrreryPlatform
+import OrreryWorkers
 import Simulation
 import Supervisor
 import Terminal

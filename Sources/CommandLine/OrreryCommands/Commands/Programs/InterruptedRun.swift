@@ -1,5 +1,6 @@
 import Terminal
 import OrreryPlatform
+import OrreryWorkers
 import Supervisor
 import Synchronization
 

@@ -27,7 +27,7 @@ struct ServerFiles {
 
   /// Refuses the options that need real servers, and a capture that cannot be written.
   func prepare() throws(CommandFailure) {
-    guard file.runsServers || !context.arguments.has(.follow) else {
+    guard file.runsServers || !context.presentation.followsLogs else {
       throw CommandFailure(
         "\(Program.name): --follow needs a scenario of the protocol programs\n", code: .usage)
     }
@@ -44,7 +44,7 @@ struct ServerFiles {
   mutating func run(
     seed: UInt64, level: RecordingLevel, calls: CallPrinter? = nil, gdb: DebugSession? = nil
   ) throws(CommandFailure) -> RunRecord {
-    let wantsLog: Bool = context.arguments.has(.log)
+    let wantsLog: Bool = context.presentation.printsEvents
     let recording: ServerRecording? = file.runsServers ? followedRecording(of: seed) : nil
     self.recording = recording
     let observed: ScenarioFile = file.running {
@@ -79,7 +79,7 @@ struct ServerFiles {
     // A pcap file needs the details for its TLS keys.
     let recording: ServerRecording = ServerRecording(
       capturing: capture != nil, details: details ?? capture.map { _ in RunCapture() })
-    let (follows, wantsLog) = (context.arguments.has(.follow), context.arguments.has(.log))
+    let (follows, wantsLog) = (context.presentation.followsLogs, context.presentation.printsEvents)
     recording.follower = { [unowned recording] line in
       // What is logged after the boot is among the events.
       let isPrinted: Bool = wantsLog && recording.lead == nil

@@ -1,6 +1,7 @@
 import Terminal
 import Exploration
 import OrreryCapture
+import OrreryWorkers
 import Simulation
 import Supervisor
 

@@ -1,6 +1,7 @@
 import OrreryCapture
 import OrreryLinux
 import OrreryPlatform
+import OrreryWorkers
 import Supervisor
 
 /// Decrypts the TLS of a finished run with this machine's Python and libcrypto.

@@ -1,5 +1,6 @@
 import Terminal
 import OrreryPlatform
+import OrreryWorkers
 
 /// Runs a build tool on the user's machine, where it has its caches and the network.
 enum NativeBuild {
