@@ -76,7 +76,7 @@ public struct CampaignPage {
           + [review.untalliedNote].compactMap(\.self),
         main: [Self.answers(of: review), Self.index(of: review, examples: examples)]
           + findings + Self.caveats(of: review, failed: failed) + Self.coverage(of: review),
-        scripts: examples.isEmpty ? "" : ExplorerScript.element
+        scripts: examples.isEmpty ? "" : PageScripts.explorer
       ).text
   }
 

@@ -1,5 +1,5 @@
 extension HTMLPage {
-  /// The style of what `ExplorerScript` draws.
+  /// The CSS rules for the elements that `PageScripts.explorer` creates.
   static let explorerStyle: String = #"""
     .lab.ready { display: grid; grid-template: auto minmax(0, 1fr) / minmax(0, 57fr) minmax(0, 43fr);
       gap: .4rem .6rem; height: max(30rem, 100vh - var(--above, 4.4rem) - .8rem); outline: none; }

@@ -68,7 +68,7 @@ struct TimelineSection: Encodable {
     <style>\(Self.style)</style>
     <noscript><p>The timeline needs JavaScript; <code>orrery logs</code> prints the same log.</p></noscript>
     \(PageData.element(holding: self))
-    <script>\(Self.script)</script>
+    \(PageScripts.timeline)
     </section>
     """
   }
