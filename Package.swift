@@ -256,7 +256,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     "OrreryWorkers",
     [
       "Reporting", "Terminal", "Exploration", "Simulation", "Supervisor", "OrreryLinux",
-      "OrreryPlatform", "Determinism",
+      "OrreryPlatform", "Determinism", "OrreryPageScripts",
     ]
   ),
   (
@@ -534,6 +534,9 @@ let otherTargets: [Target] = [
   .target(
     name: "OrreryExamples", path: folder(of: "OrreryExamples"),
     cSettings: [.unsafeFlags(["-gdwarf-4"])]),
+  .target(
+    name: "OrreryPageScripts", path: folder(of: "OrreryPageScripts"),
+    exclude: ["explorer", "timeline.js"], cSettings: [.unsafeFlags(["-gdwarf-4"])]),
   // Every job and every lock of a debug build passes through it; it follows frame pointers.
   .target(
     name: "OrreryHooks", path: folder(of: "OrreryHooks"),

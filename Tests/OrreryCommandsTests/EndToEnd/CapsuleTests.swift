@@ -60,7 +60,10 @@ import Testing
     compiler.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     let modules = Workbench.debugProgram.deletingLastPathComponent().appending(path: "Modules").path
     let file = workbench.folder.appending(path: "Tests.swift").path
-    let headers = ["Programs/CSupervisor", "CommandLine/OrreryExamples"].flatMap {
+    let targets = [
+      "Programs/CSupervisor", "CommandLine/OrreryExamples", "Engine/OrreryPageScripts",
+    ]
+    let headers = targets.flatMap {
       ["-I", Workbench.repository.appending(path: "Sources/\($0)/include").path]
     }
     compiler.arguments =

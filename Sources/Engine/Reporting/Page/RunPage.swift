@@ -53,7 +53,7 @@ public struct RunPage {
             record.isUntimed ? "" : PerformancePlots(record, faults: data.faults).html,
             Self.properties(of: outcome),
           ],
-        scripts: ExplorerScript.element
+        scripts: PageScripts.explorer
       ).text
   }
 
