@@ -1,4 +1,5 @@
 import Determinism
+import ProtocolKit
 import Reporting
 import Testing
 
@@ -49,6 +50,18 @@ struct DataSummaryTests {
     #expect(
       lines(of: results.map { outcome([DataAnswer(.lost, is: $0)]) })
         == ["lost: \(words)", "duplicated, reordered, stale: no separate check"])
+  }
+
+  /// Release 0.5.0 stored no text without the setting.
+  @Test(arguments: ["1 is repeated; check.x", nil])
+  func `an example does not repeat the setting of its row`(stored: String?) {
+    var run = outcome([DataAnswer(.duplicated, is: .seen, because: [.init(setting: "a")])])
+    run.allowances = [
+      .init(
+        kind: .duplication, setting: "a", text: "1 is repeated (allowed by a); check.x",
+        textWithoutSetting: stored)
+    ]
+    #expect(lines(of: [run]).contains("duplicated: in the first: 1 is repeated; check.x"))
   }
 
   @Test(arguments: [("some-rule", false), ("progress", true), ("no-duplicates", true)])

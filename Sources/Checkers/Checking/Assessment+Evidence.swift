@@ -2,9 +2,9 @@ import Determinism
 public import Histories
 
 extension Assessment {
-  /// The same answer, unless it is `valid` and nothing was read.
+  /// Returns this assessment, with a `valid` outcome turned into `unknown` if no read succeeded.
   ///
-  /// The definitions of checkers that judge what was read hold for every history without a read.
+  /// A property about the results of reads holds vacuously for a history without reads.
   public func supported(byReadsOf history: History) -> Assessment {
     guard case .valid = outcome else { return self }
     let writes = ["write", "put", "append", "enqueue"]
@@ -16,14 +16,16 @@ extension Assessment {
         $0.output == nil || writes.contains($0.invocation.function)
       }
     guard isUnread else { return self }
-    return Assessment(
+    var answer: Assessment = Assessment(
       .unknown(advice: "no read succeeded, so that nothing was shown"), anomalies: anomalies,
       facts: facts)
+    answer.lacksEvidence = true
+    return answer
   }
 
-  /// The same answer, unless it is `valid` and nothing in the history succeeded.
+  /// Returns this assessment, with a `valid` outcome turned into `unknown` if no operation succeeded.
   ///
-  /// What holds for nothing at all is no evidence: a client that never got through would else pass.
+  /// Otherwise a system that never served a client would pass every check.
   func supported(by history: History) -> Assessment {
     guard case .valid = outcome else { return self }
     var failures = 0
@@ -42,6 +44,7 @@ extension Assessment {
         ? "the history holds no operations"
         : "no operation succeeded (\(failures) failed, \(total - failures) may have), so that nothing "
           + "was shown")
+    answer.lacksEvidence = true
     return answer
   }
 }

@@ -28,7 +28,9 @@ public struct Assessment: Hashable, Sendable {
   }
 
   /// The verdict.
-  public var outcome: Outcome
+  public var outcome: Outcome {
+    didSet { (structuredAdvice, lacksEvidence) = (nil, false) }
+  }
   /// What is wrong, the most telling first; a valid history may have harmless ones.
   public var anomalies: [Anomaly]
   /// What was counted or measured.
@@ -39,6 +41,11 @@ public struct Assessment: Hashable, Sendable {
   public var explanation: Explanation?
   /// Which isolation levels hold, for checkers of transactions.
   public var isolation: IsolationSummary?
+
+  /// The advice of an unknown outcome with its references to events; nil if the advice is a plain string.
+  package private(set) var structuredAdvice: StructuredText?
+  /// Whether the outcome is unknown only because the history has too few successful operations to prove anything.
+  package var lacksEvidence: Bool = false
 
   /// The anomalies that make the history invalid.
   package var harmfulAnomalies: [Anomaly] { anomalies.filter { !$0.isHarmless } }
@@ -53,6 +60,12 @@ public struct Assessment: Hashable, Sendable {
     self.facts = facts
     self.linearization = linearization
     self.explanation = explanation
+  }
+
+  /// Creates an assessment with an unknown outcome, whose advice refers to events of the history.
+  package init(undecided advice: StructuredText, facts: [Fact] = []) {
+    self.init(.unknown(advice: advice.text), facts: facts)
+    structuredAdvice = advice
   }
 
   /// Describes the answer of a search for a linearization.
@@ -74,13 +87,32 @@ public struct Anomaly: Hashable, Sendable {
   /// The operations that together show it, as few as possible.
   public var operations: [OperationID]
   /// What happened, in one plain sentence.
-  public var text: String
+  public var text: String {
+    didSet { (storedStructure, gist) = (nil, nil) }
+  }
   /// What it is about besides, such as an epoch.
   public var subjects: [Subject]
   /// The dependencies of the cycle that shows it, in order; empty if it is no cycle.
   public var cycle: [CycleEdge] = []
   /// Whether the checker's options allow it, so that it is no finding even in an invalid history.
   package var isHarmless: Bool = false
+  /// The opening of `text` that names a cycle without listing its edges; nil if the text lists no edges.
+  ///
+  /// A report that draws the cycle prints this in place of the whole text.
+  package var gist: String?
+  /// The structure from which `text` was rendered; nil if the text was given as a plain string.
+  private var storedStructure: StructuredText?
+
+  /// The `text` with its references to processes and transactions, which a report can print under other names.
+  ///
+  /// A text that was given as a plain string has no references. Setting this property sets `text`.
+  package var structuredText: StructuredText {
+    get { storedStructure ?? StructuredText(text) }
+    set {
+      text = newValue.text
+      storedStructure = newValue
+    }
+  }
 
   /// Creates an anomaly.
   public init(
@@ -92,6 +124,15 @@ public struct Anomaly: Hashable, Sendable {
     self.key = key
     self.operations = operations
     self.text = text
+  }
+
+  /// Creates an anomaly whose text refers to processes or transactions.
+  package init(
+    _ name: String, key: Value? = nil, operations: [OperationID], structuredText: StructuredText,
+    about subjects: [Subject] = []
+  ) {
+    self.init(name, key: key, operations: operations, text: structuredText.text, about: subjects)
+    storedStructure = structuredText
   }
 
   /// Whether all public properties are equal.

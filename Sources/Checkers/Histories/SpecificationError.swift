@@ -6,11 +6,19 @@ public struct SpecificationError: Error, Hashable, Sendable {
   public let message: String
   /// What would most likely put it right.
   public let fix: String
+  /// The `message` with its references to other events, which a report can print as lines of the history's file.
+  package let structuredMessage: StructuredText
 
   /// Creates the error for one operation.
   public init(_ operation: Operation, message: String, fix: String) {
+    self.init(operation, structuredMessage: StructuredText(message), fix: fix)
+  }
+
+  /// Creates the error for one operation, with a message that refers to other events.
+  package init(_ operation: Operation, structuredMessage: StructuredText, fix: String) {
     self.operation = operation
-    self.message = message
+    self.structuredMessage = structuredMessage
+    self.message = structuredMessage.text
     self.fix = fix
   }
 }

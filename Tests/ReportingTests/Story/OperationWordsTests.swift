@@ -19,6 +19,15 @@ import Testing
     return "\(words.request()) -> \(words.answer)"
   }
 
+  @Test func `a transaction's name follows the first verb`() {
+    let append = step("append", .integer(1), .integer(2))
+    let requests = ["append", "txn"].map { function in
+      let call = Invocation(process: ProcessID(0), function: function, input: .list([append]))
+      return OperationWords(call).request(name: "T7")
+    }
+    #expect(requests == ["append T7 2 to key 1", "txn T7 (append 2 to key 1)"])
+  }
+
   @Test func `sends and polls name their records, offsets and keys`() {
     let (a, b) = (Value.text("a"), Value.text("b"))
     let sends = [

@@ -18,6 +18,7 @@ struct ScriptedRun {
   var essential: EssentialOperations?
   var explanation: Explanation?
   var cycle: [CycleEdge] = []
+  var anomaly: Anomaly?
   var isAboutAll = false
 
   init(servers: Int = 3, clients: Int = 0) {
@@ -109,7 +110,8 @@ struct ScriptedRun {
       scenario: "s", property: "some-rule", kind: "a rule is broken", detail: detail.text, seed: 1)
     let evidence = Evidence(
       detail: detail, instant: isAboutAll ? nil : recorder.events.last?.instant,
-      rationale: "It matters.", explanation: explanation, essential: essential, cycle: cycle)
+      rationale: "It matters.", explanation: explanation, essential: essential, cycle: cycle,
+      anomaly: anomaly)
     return RunRecord(
       outcome: Outcome(
         scenario: "s", seed: 1, digest: Digest(), verdict: .invalid, properties: [],

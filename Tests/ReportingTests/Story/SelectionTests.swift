@@ -87,11 +87,33 @@ import Testing
     run.timer(3, at: 2, .told("n2 discards \(Subject("value", name: 122))"))
     run.learn(4, at: 3, from: 1, sentBy: 0, add, .ok(.none))
     run.essential = EssentialOperations(operations: [add], forgotten: 0, isSufficient: false)
-    run.detail = "element 121 of process 0 was lost. No read returns it"
+    let anomaly = Anomaly(
+      "lost", operations: [add],
+      structuredText: "element 121 of \(process: ProcessID(0)) was lost. No read returns it")
+    (run.anomaly, run.detail) = (anomaly, Sentence(anomaly.text))
     let story = try #require(Story(run.record))
     #expect(story.headline == "Element 121 of n3 was lost.")
     #expect(story.why == ["No read returns it.", "It matters."])
     #expect(story.happened.map(\.event) == [1, 2, 4])
+  }
+
+  @Test func `only references are renamed, and only a mentioned transaction gets its name`() throws
+  {
+    var run = ScriptedRun(servers: 2, clients: 1)
+    let adds = [Int64(1), 3].map { time in
+      let add = run.ask(
+        time, at: 3, Invocation(process: ProcessID(0), function: "add", input: .integer(time)))
+      run.learn(time + 1, at: 3, from: 1, sentBy: 0, add, .ok(.none))
+      return add
+    }
+    run.essential = EssentialOperations(operations: adds, forgotten: 0, isSufficient: false)
+    let anomaly = Anomaly(
+      "lost", operations: adds,
+      structuredText: "\(transaction: 1) of \(process: ProcessID(0)) lost \"T0 of process 0\"")
+    (run.anomaly, run.detail) = (anomaly, Sentence(anomaly.text))
+    let story = try #require(Story(run.record))
+    #expect(story.headline == "T1 of n3 lost \"T0 of process 0\".")
+    #expect(story.clients.map { $0.readable_text ?? $0.text } == ["add 1", "add T1 3"])
   }
 
   @Test func `a restart between two steps of a node is shown, blamed or not`() throws {

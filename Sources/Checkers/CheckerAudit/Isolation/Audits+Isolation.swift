@@ -101,7 +101,7 @@ private struct IsolationTwin: Sendable {
     case .valid: isValid ? nil : "valid, though invalid"
     case .invalid:
       isValid ? "invalid, though valid" : assessment.anomalies.isEmpty ? "no anomaly" : nil
-    case .unknown(let advice): isValid && advice.hasSuffix("nothing was shown") ? nil : advice
+    case .unknown(let advice): isValid && assessment.lacksEvidence ? nil : advice
     }
   }
 

@@ -110,7 +110,7 @@ public enum ReaderAudit {
         return try HistoryReader.read(text, format: reader).eventCount == history.eventCount
       } catch {
         // Only in Jepsen's formats does a completion have to repeat the argument of a write.
-        return error.fix.hasPrefix("repeat the arguments")
+        return error.fix == HistoryError.repeatArgumentsFix
       }
     }
   }

@@ -9,6 +9,10 @@ public struct HistoryError: Error, Hashable, Sendable {
   /// What would most likely put it right.
   public let fix: String
 
+  /// The `fix` of the error for a completion whose arguments differ from those of its invocation.
+  package static let repeatArgumentsFix: String =
+    "repeat the arguments in the completion, and fill in only what was read"
+
   /// Creates an error at a place.
   public init(line: Int, column: Int, message: String, fix: String) {
     self.line = line

@@ -44,7 +44,7 @@ extension Invocation {
       at: place,
       message: "process \(process.number) invoked \(function) \(input.excerpt) but completes it as "
         + result.excerpt,
-      fix: "repeat the arguments in the completion, and fill in only what was read")
+      fix: HistoryError.repeatArgumentsFix)
   }
 }
 

@@ -22,14 +22,16 @@ extension IsolationAnalysis {
     let examined = asked.map { [$0] } ?? levels
     for level in examined.reversed() { decide(level) }
     let doubt = lackOfEvidence()
+    let verdict = decide(level)
     let outcome: Assessment.Outcome =
-      switch decide(level) {
+      switch verdict {
       case .violated: .invalid
       case .holds: doubt.map { .unknown(advice: $0) } ?? .valid
       case .undecided: .unknown(advice: advice(about: level))
       }
     var assessment = Assessment(
       outcome, anomalies: anomalies(forbiddenAt: level), facts: counts(forbiddenAt: level))
+    assessment.lacksEvidence = doubt != nil && verdict == .holds
     var summary = IsolationSummary(level: level.rawValue, isSurvey: asked == nil)
     let holding = doubt == nil ? examined.filter { verdicts[$0] == .holds } : []
     let violated = definitions.levels.filter {

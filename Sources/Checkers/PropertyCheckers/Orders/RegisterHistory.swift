@@ -34,8 +34,8 @@ struct RegisterHistory {
   private(set) var accesses: [Access] = []
   /// Reads of values that no write can have written.
   private(set) var anomalies: [Anomaly] = []
-  /// What keeps reads from being tied to writes: a value that was written twice, and read.
-  private(set) var advice: String?
+  /// The advice for the first read whose writer is ambiguous, because its value was written twice; else nil.
+  private(set) var advice: StructuredText?
 
   private let initial: Value
   private var keyNumbers: [Value: Int] = [:]
@@ -123,12 +123,16 @@ struct RegisterHistory {
     let writer = writers[read]
     if read.value == initial {
       guard let writer else { return .read(from: nil) }
-      note(ambiguous: read, why: "its initial value was also written", writers: [writer])
+      note(
+        ambiguous: read, why: "its initial value was also written",
+        events: .event(operations[writer].invokedAt))
       return nil
     }
     if let writer {
       guard let again = repeatedWriters[read] else { return .read(from: writer) }
-      note(ambiguous: read, why: "it was written more than once", writers: [writer, again])
+      note(
+        ambiguous: read, why: "it was written more than once",
+        events: .events(operations[writer].invokedAt, operations[again].invokedAt))
       return nil
     }
     noteUnexplained(read, position: position)
@@ -151,14 +155,15 @@ struct RegisterHistory {
     }
   }
 
-  private mutating func note(ambiguous read: KeyedValue, why: String, writers: [Int]) {
+  /// Sets the advice, unless it is set already; `events` are the invocations of the competing writes.
+  private mutating func note(
+    ambiguous read: KeyedValue, why: String, events: StructuredText.Reference
+  ) {
     guard advice == nil else { return }
-    let key = keys[read.key]
-    let events = writers.map { String(operations[$0].invokedAt) }.joined(separator: " and ")
-    advice =
-      "there is no telling which write the reads of \(read.value)"
-      + "\(key == .none ? "" : " of key \(key)") saw: \(why) (event \(events)); "
-      + "give every write of a key a value of its own"
+    advice = """
+      there is no telling which write the reads of \(read.value)\(ofKey: keys[read.key]) saw: \
+      \(why) (\(reference: events)); give every write of a key a value of its own
+      """
   }
 
   /// An operation in words, with its key and value as subjects.

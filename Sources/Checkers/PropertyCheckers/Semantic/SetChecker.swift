@@ -88,9 +88,9 @@ private struct SetAnalysis {
     if element.acknowledgedAt < read.invokedAt {
       findings.add(
         "lost", key: set.key, operations: [add, read.id],
-        text: """
-          the acknowledged add of \(value: set.value(number)) was lost: the final \
-          read\(ofKey: set.key) does not return it
+        structuredText: """
+          the acknowledged add of \(value: set.value(number)) was lost: \
+          \(reference: .finalRead)\(ofKey: set.key) does not return it
           """)
     } else {
       late += 1

@@ -158,9 +158,9 @@ private struct SetFullAnalysis {
         "lost", key: set.key,
         operations: [known.id] + (last == known.id ? [] : last.map { [$0] } ?? [])
           + [missing.id],
-        text: """
-          element \(value: set.value(number)) was \(how) and then lost: the final \
-          read\(ofKey: set.key) does not return it
+        structuredText: """
+          element \(value: set.value(number)) was \(how) and then lost: \
+          \(reference: .finalRead)\(ofKey: set.key) does not return it
           """)
     }
   }

@@ -70,6 +70,10 @@ public struct CheckReport: Encodable, Sendable {
     public var operations: [OperationReport]
     /// The dependencies of its cycle, if it has one.
     public var cycle: [CycleEdgeReport]?
+    /// The opening of `text` without the list of the cycle's edges, or nil if it lists none; JSON omits it.
+    var gist: String?
+
+    private enum CodingKeys: CodingKey { case name, key, text, operations, cycle }
   }
 
   /// Something counted or measured.
@@ -152,7 +156,7 @@ public struct CheckReport: Encodable, Sendable {
       }
     case .unknown(let help):
       verdict = .unknown
-      advice = narrator.inLines(help)
+      advice = assessment.structuredAdvice.map(narrator.inLines) ?? help
     }
     linearization = assessment.linearization.map { Self.orders($0, narrator: narrator) }
     explanation = assessment.explanation.map { ExplanationReport($0, narrator: narrator) }
@@ -207,7 +211,8 @@ extension CheckReport.AnomalyReport {
   fileprivate init(_ anomaly: Anomaly, narrator: Narrator) {
     name = anomaly.name
     key = anomaly.key.flatMap(CheckReport.name(of:))
-    text = narrator.inLines(anomaly.text)
+    text = narrator.inLines(anomaly.structuredText)
+    gist = anomaly.gist
     operations = anomaly.operations.map(narrator.operation)
     cycle = anomaly.cycle.isEmpty ? nil : anomaly.cycle.map(CycleEdgeReport.init)
   }

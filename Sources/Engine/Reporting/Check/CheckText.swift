@@ -212,11 +212,11 @@ extension CheckText {
     paragraph("also \(Sentence.list(Array(names.dropFirst(3)))); --explain shows them")
   }
 
+  /// Prints an anomaly with a drawing of its cycle, and then the transactions that are not on the cycle.
   private mutating func show(_ anomaly: CheckReport.AnomalyReport) {
     let cycle = anomaly.cycle ?? []
-    // The picture tells the edges.
-    let edges = cycle.first.flatMap { anomaly.text.firstRange(of: ". T\($0.from) precedes ") }
-    paragraph(String(anomaly.text[..<(edges?.lowerBound ?? anomaly.text.endIndex)]))
+    // The drawing shows the edges, so the text need not list them.
+    paragraph(anomaly.gist ?? anomaly.text)
     if !cycle.isEmpty {
       let drawing = CycleDrawing(cycle, operations: anomaly.operations, width: width - 2)
       for line in drawing.lines { add("  " + line) }

@@ -1,21 +1,21 @@
 import Determinism
 import Histories
 
-/// Puts the operations of a history into words, by the names and places that its file gives them.
+/// The maker of reports on a history's operations, with the process names and line numbers of the history's file.
 struct Narrator {
   let history: History
   /// The names of processes, by number.
   private let names: [String]
   private let locator: EventLocator?
 
-  /// Counts the lines of the file, if its events stand in lines and will be looked up.
+  /// Creates a narrator; without `locates` it saves the time of indexing the file's lines, and reports none.
   init(_ file: HistoryFile, locates: Bool = true) {
     history = file.history
     names = file.processNames
     locator = locates ? file.places.map { EventLocator($0) } : nil
   }
 
-  /// An operation without its place in the file, which takes time to look up.
+  /// Describes an operation without its position in the file, which takes time to look up.
   func unplaced(_ id: OperationID) -> OperationReport {
     var report = OperationReport(id, in: history)
     let number = Int(clamping: report.process)
@@ -23,6 +23,7 @@ struct Narrator {
     return report
   }
 
+  /// Describes an operation with the positions of its invocation and completion in the file.
   func operation(_ id: OperationID) -> OperationReport {
     var report = unplaced(id)
     let operation = history.operations[id.position]
@@ -33,16 +34,20 @@ struct Narrator {
     return report
   }
 
-  /// A text of a checker with lines of the file instead of numbers of events, where there are lines.
-  func inLines(_ text: String) -> String {
-    text.replacing(/events? (\d+)(?: and (\d+))?/) { match in
-      let lines = [match.1, match.2 ?? match.1].compactMap { number in
-        Int(number).flatMap { locator?.place(ofEvent: $0)?.line }
+  /// Renders a checker's message with the file's line numbers in place of event numbers, if the file has lines.
+  func inLines(_ message: StructuredText) -> String {
+    message.text { reference in
+      switch reference {
+      case .event(let event): return line(ofEvent: event).map { "line \($0)" }
+      case .events(let first, let second):
+        guard let one = line(ofEvent: first), let other = line(ofEvent: second) else { return nil }
+        return "lines \(one) and \(other)"
+      case .process, .transaction, .keyValue, .finalRead: return nil
       }
-      guard lines.count == 2 else { return String(match.0) }
-      return match.2 == nil ? "line \(lines[0])" : "lines \(lines[0]) and \(lines[1])"
     }
   }
+
+  private func line(ofEvent event: Int) -> Int? { locator?.place(ofEvent: event)?.line }
 
   private func place(ofEvent event: Int, time: Instant?) -> PlaceReport {
     let place = locator?.place(ofEvent: event)

@@ -73,8 +73,8 @@ public struct HistoryPage {
         all[$0]
       }
       return firsts.prefix(mostCharts).map { anomaly in
-        // The first sentence of a cycle has its everyday name, such as write skew.
-        let gist = anomaly.text.split(separator: ". ").first ?? ""
+        // The gist of a cycle has its everyday name, such as write skew.
+        let gist: String = anomaly.gist ?? anomaly.text
         return anomaly.cycle.isEmpty
           ? (anomaly.name, OperationChart(ofTransactions: anomaly.operations, in: history))
           : ("\(anomaly.name): \(gist)", OperationChart(of: anomaly.cycle, in: history))

@@ -1,15 +1,30 @@
 import OrreryPlatform
 import Terminal
 
-/// The override with which the pytest plugin names its test program; users know their pytest command instead.
+/// The override `clients.runner=[...]` that the pytest plugin appends to a scenario reference to start one test.
+///
+/// Users know their pytest command and not this override, so pages hide it or show that command in its place.
+/// The override is a JSON list of command-line arguments, which `python/orrery_sim/_subject.py` writes.
 struct PluginReference {
-  /// The text without it.
+  /// The indices in the override's list: `python -m orrery_sim._node FOLDER TEST FILE --rootdir=ROOT OPTION...`.
+  private enum Argument {
+    static let module: Int = 2
+    static let test: Int = 4
+    static let file: Int = 5
+    static let rootDirectory: Int = 6
+    static let firstOption: Int = 7
+  }
+
+  /// The text in which the override was found, without the override.
   let rest: String
-  /// Python, `-m`, the module, a folder, the test, its file, `--rootdir`, and further options.
-  private let words: [String]
+  /// The command line that starts the test program.
+  private let arguments: [String]
+  /// The seed after the `@` that follows the override, if the reference has one.
   private let seed: Substring?
 
-  /// Finds the first in a name, a sentence or a shell command.
+  /// Parses the first override in a text that may quote a scenario reference, such as a shell command.
+  ///
+  /// Returns nil if the text has no such override, or if the plugin did not write it.
   init?(in text: String) {
     guard let key = text.firstRange(of: "clients.runner=[\""), key.lowerBound > text.startIndex
     else { return nil }
@@ -17,22 +32,26 @@ struct PluginReference {
     let end: String.Index? = list.ranges(of: "\"]").first {
       list[list.index(before: $0.lowerBound)] != "\\"
     }?.upperBound
+    // In a shell command the reference is single-quoted, so each of its apostrophes is escaped.
     guard let end, case let json = Data(list[..<end].replacing("'\\''", with: "'").utf8),
-      let words = try? JSONDecoder().decode([String].self, from: json), words.count > 6,
-      words[2] == "orrery_sim._node"
+      let arguments = try? JSONDecoder().decode([String].self, from: json),
+      arguments.count >= Argument.firstOption, arguments[Argument.module] == "orrery_sim._node"
     else { return nil }
-    self.words = words
+    self.arguments = arguments
     rest = String(text[..<text.index(before: key.lowerBound)] + text[end...])
     seed =
       text[end...].hasPrefix("@") ? text[end...].dropFirst().prefix { !"' ".contains($0) } : nil
   }
 
-  /// What runs the same test from pytest's root directory, with the same seed if there is one.
+  /// The pytest command that runs the same test from pytest's root directory, with the same seed if there is one.
   var command: String {
-    let file: Substring = words[5].trimmingPrefix(words[6].trimmingPrefix("--rootdir=") + "/")
-    let options: ArraySlice<String> = words[7...].dropLast(words.dropLast().last == "-c" ? 2 : 0)
+    let root: Substring = arguments[Argument.rootDirectory].trimmingPrefix("--rootdir=")
+    let file: Substring = arguments[Argument.file].trimmingPrefix(root + "/")
+    // The plugin ends the options with `-c FILE`, a configuration file that pytest finds by itself.
+    let options: ArraySlice<String> = arguments[Argument.firstOption...]
+      .dropLast(arguments.dropLast().last == "-c" ? 2 : 0)
     let replay: [String] = seed.map { ["--orrery-seed", String($0)] } ?? []
-    return (["pytest", "\(file)::\(words[4])"] + options + replay)
+    return (["pytest", "\(file)::\(arguments[Argument.test])"] + options + replay)
       .map { ShellWord($0).description }.joined(separator: " ")
   }
 }

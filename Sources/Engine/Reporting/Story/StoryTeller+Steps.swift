@@ -6,14 +6,14 @@ import ProtocolKit
 import Simulation
 import Terminal
 
-/// What clients saw and what happened, in words.
+/// The parts of a story that describe the clients' operations and the events that led to the violation.
 extension StoryTeller {
-  /// The operations on which the verdict rests.
+  /// The client operations that prove the violation, in the order of the history.
   var observedOperations: [OperationID] {
     record.evidence?.essential.map { Set($0.operations + toldOperations).sorted() } ?? []
   }
 
-  /// Those operations as their clients saw them.
+  /// The request, answer and times of each operation that proves the violation, as its client saw them.
   var observations: [Story.Observation] {
     observedOperations.map { id in
       let operation = record.history.operations[id.position]
@@ -32,21 +32,22 @@ extension StoryTeller {
     }
   }
 
-  /// What a client asked for; a transaction has the name by which the violation knows it.
+  /// Describes a client's request, with the name of its transaction if the violation's description uses that name.
   private func request(_ invocation: Invocation, of operation: OperationID) -> String {
-    let words: String = OperationWords(invocation).request(namesKey: !isAboutOneKey)
     let name: String = record.transactionName(of: operation)
-    let detail: [Substring] =
-      record.evidence?.detail.text.split { !$0.isLetter && !$0.isNumber } ?? []
-    guard !record.cycle.isEmpty || detail.contains(name[...]), invocation.input != .keyword(name),
-      words.hasPrefix(invocation.function)
-    else { return words }
-    return "\(invocation.function) \(name)\(words.dropFirst(invocation.function.count))"
+    let description: StructuredText? = record.evidence?.anomaly?.structuredText
+    let isMentioned: Bool =
+      !record.cycle.isEmpty || description?.mentions(.transaction(operation)) == true
+    // A request whose argument is the name shows it already.
+    let needsName: Bool = isMentioned && invocation.input != .keyword(name)
+    return OperationWords(invocation).request(
+      namesKey: !isAboutOneKey, name: needsName ? name : nil)
   }
 
-  /// Whether the certificate is about one object, which the heading names.
+  /// Whether the violation is about a single key, which the story's heading names so that the steps need not.
   private var isAboutOneKey: Bool { record.evidence?.explanation?.key != nil }
 
+  /// Returns the node of the client that invoked an operation.
   private func clientNode(of operation: OperationID) -> NodeID? {
     events.first { event in
       event.details.contains { detail in
@@ -55,17 +56,17 @@ extension StoryTeller {
     }?.node
   }
 
-  /// The text with the nodes of clients in place of the processes that checkers know.
-  func namingClients(_ text: String) -> String {
-    text.replacing(/[Pp]rocess (\d+)/) { match in
-      let asked = record.history.operations.firstIndex {
-        "\($0.invocation.process.number)" == match.1
-      }
-      return asked.flatMap { clientNode(of: OperationID($0)) }?.description ?? String(match.0)
+  /// The description of the violation, in which each process that a checker mentions is called by its client's node.
+  var violationDescription: String {
+    guard let anomaly = record.evidence?.anomaly else { return record.evidence?.detail.text ?? "" }
+    return anomaly.structuredText.text { reference in
+      guard case .process(let process) = reference else { return nil }
+      let first: Int? = record.history.operations.firstIndex { $0.invocation.process == process }
+      return first.flatMap { clientNode(of: OperationID($0)) }?.description
     }
   }
 
-  /// What happened, in order: notable events and the faults that play a part.
+  /// The numbered steps of the story in order: the notable events, and the faults that contributed.
   var steps: [Story.Step] {
     guard !record.isUntimed else { return slice.places.map { step(events[$0]) } }
     let tellsAll = !slice.places.contains(where: slice.notable.isNotable)
@@ -90,7 +91,7 @@ extension StoryTeller {
     return told.sorted { $0.id < $1.id }.map(step)
   }
 
-  /// All events that led to the violation, in order, and the faults that play a part.
+  /// All events that led to the violation, and the beginnings of the faults that contributed, in order.
   var past: [TraceEvent] {
     let faults = faults.named.compactMap { member in
       events.first { $0.kind == .faultBegins && $0.entry == member.entry }?.id.place
@@ -104,11 +105,12 @@ extension StoryTeller {
       ns: event.instant.nanosecondsSinceStart, event: event.id.number, text: sentence(event))
   }
 
-  /// Whether a client learns how an operation ended that matters.
+  /// Returns whether a note is the completion of a client operation that the story shows.
   private func isToldAsLearned(_ note: TraceNote) -> Bool {
     if case .learns(let operation, _, _) = note { isEssential(operation) } else { false }
   }
 
+  /// Describes an event with its notes, its changes of state and the messages of it that were lost.
   func sentence(_ event: TraceEvent) -> String {
     var sentences: [String] = []
     let notes = notes(of: event).map(StoryWords.sentence)
@@ -148,7 +150,7 @@ extension StoryTeller {
     .joined(separator: " ")
   }
 
-  /// How an event changed the fields that the violation involves.
+  /// Describes how an event changed those fields of the nodes' state that the violation involves.
   private func changes(in event: TraceEvent) -> [String] {
     record.fieldChanges.filter { $0.event == event.id.number }.map { change in
       let values = [change.old, change.new].map { $0.map { TextLayout.truncated($0, to: 100) } }
@@ -160,7 +162,7 @@ extension StoryTeller {
     }
   }
 
-  /// What the protocol and its clients tell about an event.
+  /// Returns the notes that the protocol and the clients recorded during an event, as far as the story needs them.
   func notes(of event: TraceEvent) -> [String] {
     let told: [String] = event.details.compactMap { detail in
       switch detail {
@@ -199,7 +201,7 @@ extension StoryTeller {
     record.isUntimed || toldOperations.contains(operation)
   }
 
-  /// When a message was sent, if it took long and something of the story happened meanwhile.
+  /// Returns words such as ` (sent at 1.2 s)` for a slow message that another event of the story overtook.
   func delay(of event: TraceEvent) -> String {
     guard event.kind == .deliver, event.cause != .genesis, !record.isUntimed else { return "" }
     let sent = events[event.cause.place]
@@ -208,7 +210,7 @@ extension StoryTeller {
     return isOvertaken ? " (sent at \(StoryWords.time(sent.instant)))" : ""
   }
 
-  /// Which messages that an event sent do not arrive.
+  /// Describes the messages that an event sent and that never arrived, with one sentence for each cause.
   private func lossSentences(of event: TraceEvent) -> [String] {
     let lost = losses.filter { $0.sentBy == event.id }
     var reasons: [String] = []

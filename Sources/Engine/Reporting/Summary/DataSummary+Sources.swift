@@ -4,7 +4,7 @@ import ProtocolKit
 import Terminal
 
 extension CampaignResult.Judged {
-  /// Whether its runs, if any, were of real servers without a client operation.
+  /// Whether the scenario's runs, if it had any, were runs of real servers in which no client invoked an operation.
   fileprivate var lacksOperations: Bool {
     reached?.counts.contains { $0.name == ReachTally.Measure.operations.rawValue && $0.count > 0 }
       == false
@@ -25,7 +25,9 @@ extension DataSummary {
       && outcome.properties.contains { $0.name == Finding.startProperty }
     isShielded = reach.shield(despite: outcome.faultsByRole) != nil
     for kind in DataAnomaly.allCases {
-      examples[kind] = outcome.allowed(kind).first.map(Self.withoutCause)
+      examples[kind] =
+        outcome.firstAllowedWithoutSetting(kind)
+        ?? outcome.allowed(kind).first.map(Self.withoutSetting)
     }
     outage = outcome.longestOutage.map {
       Line(text: Self.words(forOutageOf: $0, in: outcome.outageCircumstances))
@@ -46,7 +48,8 @@ extension DataSummary {
     hasUnrecordedRuns =
       result.untalliedRuns > 0 || result.judged.compactMap(\.tally).contains { $0.answers == nil }
     for kind in DataAnomaly.allCases {
-      examples[kind] = review.allowed(kind).first?.details.first.map(Self.withoutCause)
+      let first: ScenarioTally.Loss? = result.judged.lazy.compactMap { $0.tally?[kind] }.first
+      examples[kind] = first?.example ?? first?.details.first.map(Self.withoutSetting)
     }
     let longest: CampaignReview.LongestOutage? = review.longestOutage
     let tally: ScenarioTally? = result.judged.first { $0.scenario == longest?.scenario }?.tally
@@ -77,8 +80,10 @@ extension DataSummary {
     }
   }
 
-  /// A run's description of an allowed anomaly without the setting, which its row has named already.
-  private static func withoutCause(_ text: String) -> String {
+  /// Removes the setting from the description of an allowed anomaly in a file that release 0.5.0 or earlier wrote.
+  ///
+  /// The summary's row names the setting already. Later files store the description without it as a field.
+  private static func withoutSetting(_ text: String) -> String {
     guard let cause = text.ranges(of: " (allowed by ").last,
       let remedy = text.ranges(of: "; check.").last, cause.upperBound <= remedy.lowerBound
     else { return text }

@@ -3,7 +3,9 @@ public import Determinism
 import Histories
 import PropertyCheckers
 
-/// A committed transaction as rules saw it inside a system whose clients see no versions.
+/// A committed transaction with the versions that it read and wrote, as a system's invariants observed them.
+///
+/// It lets the isolation checker judge a system whose clients cannot see versions.
 public struct ObservedTransaction: Sendable {
   /// A version of a key, by a number that no other version of that key has.
   public typealias Version = (key: UInt64, number: UInt64)
@@ -18,7 +20,7 @@ public struct ObservedTransaction: Sendable {
     case violated(name: String, detail: Sentence)
   }
 
-  /// What notes call it.
+  /// The name of the transaction in the system's notes and in descriptions of anomalies.
   public let name: Subject
   /// The versions that it read; the number 0 stands for the initial state.
   public var reads: [Version] = []
@@ -62,11 +64,14 @@ extension [ObservedTransaction] {
     return .list([.keyword(name), .integer(Int64(truncatingIfNeeded: version.key)), value])
   }
 
-  /// The checker's words with the transactions' own names, and values called versions.
+  /// Describes an anomaly with the system's own names for the transactions, and with each value called a version.
   private func detail(of anomaly: Anomaly) -> Sentence {
-    let versioned = anomaly.text.replacing(#/(= |write of )(\d)/#) { "\($0.1)version \($0.2)" }
-    let text = versioned.replacing(/\bT(\d+)/) { match in
-      Int(match.1).map { self[$0].name.description } ?? String(match.0)
+    let text: String = anomaly.structuredText.text { reference in
+      switch reference {
+      case .transaction(let operation): self[operation.position].name.description
+      case .keyValue(let number): "version \(number)"
+      case .event, .events, .process, .finalRead: nil
+      }
     }
     return Sentence(
       "\(anomaly.name): \(text)",

@@ -79,12 +79,14 @@ extension TransactionTable {
     let transaction = Int32(transactions.count - 1)
     guard let earlier = addWrite(of: code(of: parts[2]), to: key, by: transaction) else { return }
     let first = self[earlier].transaction
+    let origin: StructuredText =
+      first == transaction
+      ? "both times here"
+      : "first by the transaction at \(reference: .event(Int(owner(of: earlier).invokedAt)))"
     throw SpecificationError(
       operation,
-      message: "\(parts[2].excerpt) is written to key \(name(ofKey: key).excerpt) twice, "
-        + (first == transaction
-          ? "both times here"
-          : "first by the transaction at event \(owner(of: earlier).invokedAt)"),
+      structuredMessage:
+        "\(parts[2].excerpt) is written to key \(name(ofKey: key).excerpt) twice, \(origin)",
       fix: "write each value to a key at most once, so that a read identifies its writer")
   }
 

@@ -2,42 +2,65 @@ import Checking
 import Determinism
 import Histories
 
-/// Tells anomalies in words; `T7` is the transaction at position 7 of the history.
+/// The writer of the texts of isolation anomalies, in which `T7` is the transaction at index 7 of the history.
+///
+/// A step is one read or write of a transaction, given by its index in the `TransactionTable`.
 struct AnomalyWording {
   typealias Step = TransactionTable.Step
 
   let table: TransactionTable
 
+  /// Returns the operation of the history that is the transaction with this index.
   func id(_ transaction: Int32) -> OperationID { OperationID(Int(transaction)) }
 
-  /// `T7`, for the transaction of a step.
-  func who(_ step: Int32) -> String { "T\(table[step].transaction)" }
+  /// Names the transaction that a step belongs to, as in `T7`.
+  func who(_ step: Int32) -> StructuredText { "\(transaction: table[step].transaction)" }
 
-  func key(of step: Int32) -> Sentence {
+  /// Names the key that a step reads or writes, as in `key 1`.
+  func key(of step: Int32) -> StructuredText {
     "key \(Subject("key", name: table.name(ofKey: table[step].key)))"
   }
 
-  /// `read key 1 = [2 3]`, `wrote key 1 = 2` or `appended 2 to key 1`.
-  func action(_ step: Int32) -> Sentence {
+  /// Describes what a step did, as in `read key 1 = [2 3]`, `wrote key 1 = 2` or `appended 2 to key 1`.
+  func action(_ step: Int32) -> StructuredText {
     let value = table.value(of: table[step])
-    guard table[step].isWrite else { return "read \(key(of: step)) = \(value.excerpt)" }
+    guard table[step].isWrite else {
+      let result: StructuredText = keyValue(value) ?? StructuredText(value.excerpt)
+      return "read \(key(of: step)) = \(result)"
+    }
     return table.datatype == .list
-      ? "appended \(value: value) to \(key(of: step))" : "wrote \(key(of: step)) = \(value: value)"
+      ? "appended \(value: value) to \(key(of: step))"
+      : "wrote \(key(of: step)) = \(written(value))"
   }
 
-  /// `append of 2` or `write of 2`.
-  func noun(_ write: Int32) -> Sentence {
-    "\(table.datatype == .list ? "append" : "write") of \(value: table.value(of: table[write]))"
+  /// Describes a write as a noun phrase, as in `append of 2` or `write of 2`.
+  func noun(_ write: Int32) -> StructuredText {
+    let value: Value = table.value(of: table[write])
+    return table.datatype == .list ? "append of \(value: value)" : "write of \(written(value))"
   }
 
-  /// `T7's append of 2`.
-  func owned(_ write: Int32) -> Sentence { "\(who(write))'s \(noun(write))" }
+  /// Returns a reference to the value of a register, or nil if the value is not an integer.
+  private func keyValue(_ value: Value) -> StructuredText? {
+    guard case .integer(let number) = value else { return nil }
+    return "\(reference: .keyValue(number))"
+  }
 
+  /// Names a value that was written to a register, and records it as a subject.
+  private func written(_ value: Value) -> StructuredText {
+    guard let reference = keyValue(value) else { return "\(value: value)" }
+    let subject: Sentence = "\(about: Subject("value", name: value))"
+    return "\(reference)\(subject)"
+  }
+
+  /// Describes a write together with its transaction, as in `T7's append of 2`.
+  func owned(_ write: Int32) -> StructuredText { "\(who(write))'s \(noun(write))" }
+
+  /// Describes a flaw, which is an anomaly that a few steps show without a search for cycles.
   func anomaly(_ flaw: Flaw, of kind: Flaw.Kind, named name: String) -> Anomaly {
     let operations = ([flaw.step] + flaw.others).map { id(table[$0].transaction) }.distinct
     var anomaly = Anomaly(
       name, key: table.name(ofKey: table[flaw.step].key), operations: operations,
-      saying: sentence(flaw, of: kind))
+      describedBy: sentence(flaw, of: kind))
     if kind == .lostUpdate {
       let (first, second) = (flaw.others[0], flaw.step)
       anomaly.cycle = [(first, second), (second, first)].map { read, other in
@@ -50,8 +73,9 @@ struct AnomalyWording {
     return anomaly
   }
 
-  private func sentence(_ flaw: Flaw, of kind: Flaw.Kind) -> Sentence {
-    let read: Sentence = "\(who(flaw.step)) \(action(flaw.step))"
+  /// Returns the text of the anomaly that a flaw shows.
+  private func sentence(_ flaw: Flaw, of kind: Flaw.Kind) -> StructuredText {
+    let read: StructuredText = "\(who(flaw.step)) \(action(flaw.step))"
     let (other, value) = (flaw.others.first ?? flaw.step, table.value(flaw.value))
     return switch kind {
     case .garbageRead: "\(read), but no transaction wrote \(value: value) to that key"
@@ -75,16 +99,17 @@ struct AnomalyWording {
     }
   }
 
-  private func cyclicVersions(_ flaw: Flaw) -> Sentence {
-    let start: Sentence = "the assumed version order of \(key(of: flaw.step)) has a cycle: "
+  /// Describes a key whose inferred order of versions contradicts itself.
+  private func cyclicVersions(_ flaw: Flaw) -> StructuredText {
+    let start: StructuredText = "the assumed version order of \(key(of: flaw.step)) has a cycle: "
     guard table[flaw.step].isWrite else {
       let earlier = flaw.others[0]
-      return start
-        + "\(who(flaw.step)) read its initial state after \(who(earlier)) \(action(earlier))"
+      return
+        "\(start)\(who(flaw.step)) read its initial state after \(who(earlier)) \(action(earlier))"
     }
     let versions = ([flaw.step] + flaw.others + [flaw.step]).map {
       table.value(of: table[$0]).excerpt
     }
-    return start + "\(versions.joined(separator: " before "))"
+    return "\(start)\(versions.joined(separator: " before "))"
   }
 }

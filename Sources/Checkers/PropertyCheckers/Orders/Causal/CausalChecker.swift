@@ -63,7 +63,7 @@ extension Checker {
     if let anomaly = order.contradiction(constraints.demands) {
       return Assessment(.invalid, anomalies: [anomaly], facts: facts)
     }
-    let advice = history.registers.advice
-    return Assessment(advice.map { .unknown(advice: $0) } ?? .valid, facts: facts)
+    guard let advice = history.registers.advice else { return Assessment(.valid, facts: facts) }
+    return Assessment(undecided: advice, facts: facts)
   }
 }

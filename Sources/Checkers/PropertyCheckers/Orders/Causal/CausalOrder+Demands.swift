@@ -3,7 +3,7 @@ import Determinism
 import Histories
 
 extension CausalOrder {
-  /// Why demands cannot all be met, or nil if they can.
+  /// Returns the anomaly that shows that the reads' ordering constraints contradict causality, or else nil.
   func contradiction(_ demands: [CausalConstraints.Demand]) -> Anomaly? {
     if let missed = demands.first(where: { $0.seen == nil }) { return describe(missed) }
     var graph = graph
@@ -13,7 +13,7 @@ extension CausalOrder {
     }
     guard let cycle = graph.shortCycle() else { return nil }
     var (operations, sentences) = describe(cycle)
-    var headline: Sentence = "reads contradict causality"
+    var headline: StructuredText = "reads contradict causality"
     for edge in cycle {
       guard case .hidden(let read) = edge.reason else { continue }
       let (path, causes) = history(from: Int(edge.source), to: read)
@@ -27,25 +27,29 @@ extension CausalOrder {
       operations += path
       sentences += causes
     }
+    let steps: StructuredText = StructuredText(joining: sentences, separator: "; ")
     return Anomaly(
       "causal-cycle", operations: Set(operations).sorted().map { OperationID($0) },
-      saying: "\(headline). The cycle: \(sentences.joined(separator: "; "))")
+      describedBy: "\(headline). The cycle: \(steps)")
   }
 
-  /// A read of an initial value although a write happened before it.
+  /// Describes a read that returned the initial value although a write causally precedes it.
   private func describe(_ missed: CausalConstraints.Demand) -> Anomaly {
     let (operations, causes) = history(from: missed.write, to: missed.read)
     let call = registers.operations[missed.read].invocation
+    let chain: StructuredText = StructuredText(joining: causes, separator: "; ")
     return Anomaly(
       "missed-write", key: call.key, operations: operations.map { OperationID($0) },
-      saying: """
+      describedBy: """
         \(registers.sentence(missed.read)) missed \(registers.sentence(missed.write)), which \
-        causally precedes it. The chain: \(causes.joined(separator: "; "))
+        causally precedes it. The chain: \(chain)
         """)
   }
 
-  /// How one operation happened before another.
-  private func history(from write: Int, to read: Int) -> (operations: [Int], sentences: [String]) {
+  /// Returns the operations and sentences of a short causal chain from a write to a read.
+  private func history(from write: Int, to read: Int) -> (
+    operations: [Int], sentences: [StructuredText]
+  ) {
     describe(graph.shortPath(from: write, to: read) ?? [])
   }
 }

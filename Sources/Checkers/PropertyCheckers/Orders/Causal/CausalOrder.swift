@@ -33,19 +33,19 @@ struct CausalOrder {
     }
   }
 
-  /// A read that comes before the write that it returned, going by sessions and by what reads saw.
+  /// The anomaly of a read that causally precedes the write whose value it returned; nil if there is none.
   var futureRead: Anomaly? {
     graph.shortCycle().map { cycle in
       let (operations, sentences) = describe(cycle)
+      let steps: StructuredText = StructuredText(joining: sentences, separator: "; ")
       return Anomaly(
         "future-read", operations: operations.map { OperationID($0) },
-        saying:
-          "a value was read before it was written. The cycle: \(sentences.joined(separator: "; "))")
+        describedBy: "a value was read before it was written. The cycle: \(steps)")
     }
   }
 
-  /// The operations at which a path or cycle changes sessions, and its steps in words.
-  func describe(_ path: [Edge]) -> (operations: [Int], sentences: [String]) {
+  /// Returns the operations at which a path or cycle changes sessions, and a sentence for each step between them.
+  func describe(_ path: [Edge]) -> (operations: [Int], sentences: [StructuredText]) {
     var path = path
     // A cycle may begin anywhere; here not within a session.
     if path.first?.source == path.last?.target,
@@ -54,26 +54,27 @@ struct CausalOrder {
       path = Array(path[start...] + path[..<start])
     }
     var operations: [Int] = []
-    var sentences: [String] = []
+    var sentences: [StructuredText] = []
     var sessionStart: Int?
-    for (place, edge) in path.enumerated() {
+    for (index, edge) in path.enumerated() {
       let (source, target) = (sessionStart ?? Int(edge.source), Int(edge.target))
-      var sentence = "\(registers.words(source)) was seen by \(registers.words(target))"
+      var sentence: StructuredText =
+        "\(registers.words(source)) was seen by \(registers.words(target))"
       switch edge.reason {
       case .seen: break
       case .session:
-        if place + 1 < path.count, case .session = path[place + 1].reason {
+        if index + 1 < path.count, case .session = path[index + 1].reason {
           sessionStart = source
           continue
         }
-        let process = registers.operations[source].invocation.process.number
+        let process = registers.operations[source].invocation.process
         sentence =
-          "process \(process) made \(registers.words(source)) before "
-          + registers.words(target)
+          "\(process: process) made \(registers.words(source)) before \(registers.words(target))"
       case .hidden(let read):
-        sentence =
-          "\(registers.words(source)) happened before \(registers.words(read)), which "
-          + "saw \(registers.words(target)) instead"
+        sentence = """
+          \(registers.words(source)) happened before \(registers.words(read)), which \
+          saw \(registers.words(target)) instead
+          """
       }
       sessionStart = nil
       operations += [source, target]

@@ -87,9 +87,10 @@ extension Checker {
     let key = unread.map { $0.0.key } ?? .none
     let what = key == .none ? "anything" : "key \(key)"
     return Assessment(
-      .unknown(
-        advice: "nobody read \(what) late enough after event \(history.lastWriteEvent), with "
-          + "which the last write ended: let every process read every key in the end"),
+      undecided: """
+        nobody read \(what) late enough after \(reference: .event(history.lastWriteEvent)), with \
+        which the last write ended: let every process read every key in the end
+        """,
       facts: facts)
   }
 }

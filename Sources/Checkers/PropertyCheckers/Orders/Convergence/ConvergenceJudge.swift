@@ -68,7 +68,7 @@ struct ConvergenceJudge {
     }
   }
 
-  /// What the agreed content misses, or holds although no operation wrote it.
+  /// Returns the anomalies of a final read that lacks an acknowledged write, or has a value that nobody wrote.
   private func wrongContent(_ read: ConvergenceHistory.Read) -> [Anomaly] {
     if let sums {
       let held = read.result == .none ? initial.integer ?? 0 : read.result.integer
@@ -78,7 +78,7 @@ struct ConvergenceJudge {
           "wrong-sum", operations: [read.operation],
           text:
             """
-            the final read\(ofKey: object.key) by process \(read.process.number) returned \
+            the final read\(ofKey: object.key) by \(process: read.process) returned \
             \(read.result), but the adds sum to \(sums.words)
             """
         )
@@ -103,7 +103,7 @@ struct ConvergenceJudge {
       .compactMap { $0 }
   }
 
-  /// Reads of another value after the same process had already found what all agree on.
+  /// Returns an anomaly for each read of another value by a process that had already read the final value.
   private func reverted(from agrees: (ConvergenceHistory.Read) -> Bool) -> [Anomaly] {
     var arrival: [ProcessID: ConvergenceHistory.Read] = [:]
     var anomalies: [Anomaly] = []
@@ -116,7 +116,7 @@ struct ConvergenceJudge {
             "reverted-read", operations: [before.operation, read.operation],
             text:
               """
-              the value\(ofKey: object.key) reverted: process \(read.process.number) had read the \
+              the value\(ofKey: object.key) reverted: \(process: read.process) had read the \
               final \(before.result.excerpt) and then read \(read.result.excerpt)
               """))
       }
@@ -139,11 +139,11 @@ struct ConvergenceJudge {
         """)
   }
 
-  /// Two final reads that differ; of collections, an element that only one of them has.
+  /// Describes how two final reads differ; for collections, it names an element that only one of them has.
   private func divergence(_ one: ConvergenceHistory.Read, from other: ConvergenceHistory.Read)
-    -> Sentence
+    -> StructuredText
   {
-    let start: Sentence = "the replicas\(ofKey: object.key) never converged"
+    let start: StructuredText = "the replicas\(ofKey: object.key) never converged"
     for (has, lacks) in [(one, other), (other, one)] {
       guard case .list(let elements) = has.result, let others = lacks.result.elements else {
         continue
@@ -151,18 +151,19 @@ struct ConvergenceJudge {
       let known = Set(others)
       guard let element = elements.first(where: { !known.contains($0) }) else { continue }
       return """
-        \(start): the final read by process \(has.process.number) has \(value: element), and \
-        the one by process \(lacks.process.number) does not
+        \(start): the final read by \(process: has.process) has \(value: element), and \
+        the one by \(process: lacks.process) does not
         """
     }
     let results = [one.result, other.result].map { Subject("value", name: $0.excerpt) }
     return """
-      \(start): the final read by process \(one.process.number) returned \(results[0]), and \
-      the one by process \(other.process.number) returned \(results[1])
+      \(start): the final read by \(process: one.process) returned \(results[0]), and \
+      the one by \(process: other.process) returned \(results[1])
       """
   }
 
-  private func anomaly(_ name: String, operations: [Int], text: Sentence) -> Anomaly {
-    Anomaly(name, key: object.key, operations: operations.map { OperationID($0) }, saying: text)
+  private func anomaly(_ name: String, operations: [Int], text: StructuredText) -> Anomaly {
+    Anomaly(
+      name, key: object.key, operations: operations.map { OperationID($0) }, describedBy: text)
   }
 }

@@ -44,8 +44,8 @@ struct SessionHistory {
     }
   }
 
-  /// The number of the process of an operation.
-  func process(of operation: Int) -> Int64 {
-    registers.operations[operation].invocation.process.number
+  /// Returns the process that invoked the operation at an index of the history.
+  func process(of operation: Int) -> ProcessID {
+    registers.operations[operation].invocation.process
   }
 }

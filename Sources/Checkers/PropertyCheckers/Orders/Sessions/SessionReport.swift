@@ -2,7 +2,7 @@ import Checking
 import Determinism
 import Histories
 
-/// Judges a history by session guarantees, and puts contradictions into words.
+/// The check of a history against session guarantees, which describes each violation as an anomaly.
 struct SessionReport {
   private typealias Reason = SessionConstraints.Reason
 
@@ -12,7 +12,7 @@ struct SessionReport {
     self.history = history
   }
 
-  /// One anomaly for each choice of guarantees that fails although every smaller one holds.
+  /// Returns one anomaly for each minimal subset of the guarantees that the history violates.
   func anomalies(_ guarantees: SessionGuarantees) -> [Anomaly] {
     guard contradiction(guarantees) != nil else { return [] }
     var failing: [SessionGuarantees] = []
@@ -26,6 +26,7 @@ struct SessionReport {
     return anomalies
   }
 
+  /// Returns an unnamed anomaly if the history violates these guarantees together, or else nil.
   private func contradiction(_ guarantees: SessionGuarantees) -> Anomaly? {
     let constraints = SessionConstraints(history, guarantees: guarantees)
     if let (read, write, reason) = constraints.missed {
@@ -33,7 +34,7 @@ struct SessionReport {
       let cause = because(write, target: nil, rule: reason.rule, reads: reason.reads)
       return Anomaly(
         "", key: key, operations: [OperationID(write)] + reason.reads.map { OperationID($0) },
-        saying: """
+        describedBy: """
           \(headline(reason.rule, source: write, read: read, target: nil)). It had to be seen \
           because \(cause)
           """)
@@ -41,13 +42,15 @@ struct SessionReport {
     return constraints.graph.shortCycle().map(describe)
   }
 
-  /// Turns a cycle of demands into an anomaly; edges to helpers belong to the next whole one.
+  /// Describes a cycle of ordering constraints as an unnamed anomaly.
+  ///
+  /// The graph has auxiliary vertices that are no operations; an edge to one is merged with the edge after it.
   private func describe(_ cycle: [ReasonGraph<Reason>.Edge]) -> Anomaly {
     var operations: [OperationID] = []
-    var sentences: [String] = []
+    var sentences: [StructuredText] = []
     var source = 0
     var reads: [Int] = []
-    var latest: (operation: Int, headline: Sentence)?
+    var latest: (operation: Int, headline: StructuredText)?
     for edge in cycle {
       if edge.source < history.registers.operations.count { source = Int(edge.source) }
       reads += edge.reason.reads
@@ -61,61 +64,63 @@ struct SessionReport {
           last, headline(edge.reason.rule, source: source, read: reads.last, target: target)
         )
       }
-      sentences.append(
-        "\(words(source)) must be ordered before \(words(target)) because "
-          + because(source, target: target, rule: edge.reason.rule, reads: reads))
+      let cause: StructuredText = because(
+        source, target: target, rule: edge.reason.rule, reads: reads)
+      sentences.append("\(words(source)) must be ordered before \(words(target)) because \(cause)")
       reads = []
     }
+    let opening: StructuredText = latest?.headline ?? ""
+    let proof: StructuredText = StructuredText(joining: sentences, separator: "; ")
     let keys = operations.map { history.registers.operations[$0.position].invocation.key }
     return Anomaly(
       "", key: keys.allSatisfy { $0 == keys[0] } ? keys[0] : nil,
       operations: operations.sorted().reduce(into: []) { if $0.last != $1 { $0.append($1) } },
-      saying: """
-        \(latest?.headline ?? ""). No order of the writes fits: \
-        \(sentences.joined(separator: "; "))
-        """)
+      describedBy: "\(opening). No order of the writes fits: \(proof)")
   }
 
-  /// The guarantee that a demand stands for, and the operation that broke it.
-  private func headline(_ rule: Reason.Rule, source: Int, read: Int?, target: Int?) -> Sentence {
+  /// Describes which guarantee a constraint comes from, and which operation violated that guarantee.
+  private func headline(_ rule: Reason.Rule, source: Int, read: Int?, target: Int?)
+    -> StructuredText
+  {
     let process = history.process(of: read ?? source)
     let earlier = history.registers.sentence(source)
     let seen = history.registers.sentence(read ?? source)
     let later = history.registers.sentence(target ?? source)
     return switch rule {
     case .readYourWrites:
-      "process \(process) did not read its own write: \(seen) came after its \(earlier)"
+      "\(process: process) did not read its own write: \(seen) came after its \(earlier)"
     case .monotonicReads:
       """
-      the reads of process \(process) went back in time: \(seen) came after it had seen \
+      the reads of \(process: process) went back in time: \(seen) came after it had seen \
       \(earlier)
       """
     case .monotonicWrites:
       """
-      the writes of process \(process) were reordered: \(later) took effect before its \
+      the writes of \(process: process) were reordered: \(later) took effect before its \
       earlier \(earlier)
       """
     case .writesFollowReads:
       """
-      \(later) by process \(process) took effect before \(earlier), which that process had \
+      \(later) by \(process: process) took effect before \(earlier), which that process had \
       already read
       """
-    case .helper: preconditionFailure("a helper is half a reason")
+    case .helper: preconditionFailure("an edge to an auxiliary vertex is merged with the next edge")
     }
   }
 
+  /// Explains why a guarantee orders the write `source` before `target`, which is nil for the initial value.
   private func because(
     _ source: Int, target: Int?, rule: Reason.Rule, reads: [Int]
-  ) -> String {
+  ) -> StructuredText {
     let process = history.process(of: reads.last ?? source)
     let value = target.map { "\(history.registers.operations[$0].invocation.input)" }
     let result = value ?? "the initial value"
     return switch rule {
-    case .readYourWrites: "process \(process) had made it when it read \(result)"
-    case .monotonicReads: "process \(process) had seen it when it read \(result)"
-    case .monotonicWrites: "process \(process) made them in this order"
-    case .writesFollowReads: "process \(process) had seen it when it wrote \(result)"
-    case .helper: preconditionFailure("a helper is half a reason")
+    case .readYourWrites: "\(process: process) had made it when it read \(result)"
+    case .monotonicReads: "\(process: process) had seen it when it read \(result)"
+    case .monotonicWrites: "\(process: process) made them in this order"
+    case .writesFollowReads: "\(process: process) had seen it when it wrote \(result)"
+    case .helper: preconditionFailure("an edge to an auxiliary vertex is merged with the next edge")
     }
   }
 

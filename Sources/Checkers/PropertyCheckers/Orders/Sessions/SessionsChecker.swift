@@ -74,7 +74,7 @@ extension Checker {
     if !untested.isEmpty { facts.append(Assessment.Fact("unobservable", value: .list(untested))) }
     anomalies = SessionReport(history).anomalies(guarantees)
     if !anomalies.isEmpty { return Assessment(.invalid, anomalies: anomalies, facts: facts) }
-    let advice = history.registers.advice
-    return Assessment(advice.map { .unknown(advice: $0) } ?? .valid, facts: facts)
+    guard let advice = history.registers.advice else { return Assessment(.valid, facts: facts) }
+    return Assessment(undecided: advice, facts: facts)
   }
 }

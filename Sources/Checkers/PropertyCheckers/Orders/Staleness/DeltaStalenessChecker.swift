@@ -36,7 +36,7 @@ extension Checker {
     let registers = try RegisterHistory(history, initial: RegisterHistory.initial(options))
     let impossible = registers.anomalies + registers.futureReads
     guard impossible.isEmpty else { return Assessment(.invalid, anomalies: impossible) }
-    if let advice = registers.advice { return Assessment(.unknown(advice: advice)) }
+    if let advice = registers.advice { return Assessment(undecided: advice) }
     return assess(registers, delta: options.number("delta") ?? 0)
   }
 

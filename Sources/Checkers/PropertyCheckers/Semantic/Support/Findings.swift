@@ -2,12 +2,12 @@ import Checking
 import Determinism
 import Histories
 
-/// What a checker finds wrong: every anomaly counted, and the first of each kind told.
+/// The collector of a checker's anomalies, which counts all and keeps the first few of each kind.
 struct Findings {
   /// The number of anomalies of one kind that an assessment lists.
   static let mostListed = 32
 
-  /// The kinds that the checker looks for, the most telling first.
+  /// The kinds that the checker looks for, the most informative first.
   private let kinds: [String]
   private var counts: [Int]
   private var lists: [[Anomaly]]
@@ -20,30 +20,46 @@ struct Findings {
   }
 
   /// How many anomalies of a kind there are, listed or not.
-  func count(of kind: String) -> Int { counts[place(of: kind)] }
+  func count(of kind: String) -> Int { counts[index(of: kind)] }
 
   /// Adds an anomaly; the key `nil` means that the history is about a single object.
   ///
-  /// A harmless one is told but does not make the history invalid.
+  /// A harmless anomaly is listed but does not make the history invalid.
   mutating func add(
     _ kind: String, isHarmless: Bool = false, key: Value = .none, operations: [OperationID],
     text: @autoclosure () -> Sentence
   ) {
-    let place = place(of: kind)
-    counts[place] += 1
-    areHarmless = areHarmless && isHarmless
-    if lists[place].count == Self.mostListed {
-      // Harmless ones must not crowd out the reason for the verdict.
-      guard !isHarmless, lists[place].allSatisfy(\.isHarmless) else { return }
-      lists[place].removeLast()
+    record(kind, isHarmless: isHarmless) {
+      Anomaly(kind, key: key == .none ? nil : key, operations: operations, saying: text())
     }
-    var anomaly: Anomaly = Anomaly(
-      kind, key: key == .none ? nil : key, operations: operations, saying: text())
-    anomaly.isHarmless = isHarmless
-    lists[place].append(anomaly)
   }
 
-  /// The answer: invalid if anything harmful was found, else unknown if there is a doubt.
+  /// Adds a harmful anomaly whose text has references that a report may print under other names.
+  mutating func add(
+    _ kind: String, key: Value, operations: [OperationID],
+    structuredText text: @autoclosure () -> StructuredText
+  ) {
+    record(kind, isHarmless: false) {
+      Anomaly(kind, key: key == .none ? nil : key, operations: operations, describedBy: text())
+    }
+  }
+
+  /// Counts an anomaly, and calls `describe` only if the anomaly is listed, because writing its text is slow.
+  private mutating func record(_ kind: String, isHarmless: Bool, describe: () -> Anomaly) {
+    let index = index(of: kind)
+    counts[index] += 1
+    areHarmless = areHarmless && isHarmless
+    if lists[index].count == Self.mostListed {
+      // Harmless ones must not crowd out the reason for the verdict.
+      guard !isHarmless, lists[index].allSatisfy(\.isHarmless) else { return }
+      lists[index].removeLast()
+    }
+    var anomaly: Anomaly = describe()
+    anomaly.isHarmless = isHarmless
+    lists[index].append(anomaly)
+  }
+
+  /// Returns the assessment: invalid if a harmful anomaly was found, else unknown if there is a `doubt`, else valid.
   ///
   /// Facts give the count of each kind, as in `lost-count`, after those that are passed in.
   func assessment(_ facts: [Assessment.Fact] = [], doubt: String? = nil) -> Assessment {
@@ -54,16 +70,16 @@ struct Findings {
       facts: facts + zip(kinds, counts).map { .count("\($0)-count", count: $1) })
   }
 
-  private func place(of kind: String) -> Int {
-    guard let place = kinds.firstIndex(of: kind) else {
+  private func index(of kind: String) -> Int {
+    guard let index = kinds.firstIndex(of: kind) else {
       preconditionFailure("the checker does not look for \(kind)")
     }
-    return place
+    return index
   }
 }
 
 extension Assessment.Fact {
-  /// Something that was counted.
+  /// Creates a fact whose value is a count.
   static func count(_ name: String, count: Int) -> Self {
     Self(name, value: .integer(Int64(count)))
   }

@@ -162,13 +162,13 @@ final class CheckJob: Sendable {
     return names
   }
 
-  /// An operation that the model does not know, with its place in the file.
+  /// Returns the failure for an operation that the checker cannot interpret, with its line and column in the file.
   private func complaint(_ error: SpecificationError, about file: HistoryFile) -> CommandFailure {
     let locator = file.places.map(EventLocator.init)
     let place = locator?.place(ofEvent: error.operation.invokedAt)
-    let message = error.message.replacing(/transaction at event (\d+)$/) { match in
-      let line = Int(match.1).flatMap { locator?.place(ofEvent: $0)?.line }
-      return line.map { "transaction at line \($0)" } ?? String(match.0)
+    let message: String = error.structuredMessage.text { reference in
+      guard case .event(let event) = reference else { return nil }
+      return locator?.place(ofEvent: event)?.line.map { "line \($0)" }
     }
     let position = place?.line.map { "\(input.name):\($0):\(place?.column ?? 1)" } ?? input.name
     let call = error.operation.invocation

@@ -29,8 +29,8 @@ struct StuckLockChecker {
       else { continue }
       return Anomaly(
         "stuck-lock", key: operation.invocation.key, operations: [id],
-        text: """
-          process \(operation.invocation.process.number) has waited for \
+        structuredText: """
+          \(process: operation.invocation.process) has waited for \
           \(operation.invocation.key) since \(begun), and the lock has not been granted, used or \
           released since \(since)
           """)
