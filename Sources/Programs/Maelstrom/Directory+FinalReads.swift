@@ -12,7 +12,9 @@ extension Directory {
     {
       let name = node(history.operations[miss.position])
       assessment.anomalies[0].operations = [known, miss]
-      assessment.anomalies[0].text.replace("the final read", with: "the final read of \(name)")
+      assessment.anomalies[0].text = anomaly.structuredText.text {
+        $0 == .finalRead ? "the final read of \(name)" : nil
+      }
     }
     let reads = history.operations.filter {
       $0.invocationTime == history.operations.last?.invocationTime

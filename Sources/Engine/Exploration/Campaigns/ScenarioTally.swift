@@ -14,6 +14,8 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
     let ordinal: UInt64
     /// In how many of the runs each setting was a cause, by name; nil in older results.
     public fileprivate(set) var settings: [Outcome.NamedCount]?
+    /// The first of the `details` without the clause that names the setting; nil in older results.
+    package fileprivate(set) var example: String?
 
     /// Both together, with the earlier one as their first.
     fileprivate func merged(with other: Loss?) -> Loss {
@@ -103,7 +105,8 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
       let settings = outcome.settings(allowing: kind).sortedDistinct
       let run = Loss(
         runs: 1, seed: outcome.seed, details: outcome.allowed(kind), ordinal: ordinal,
-        settings: settings.map { Outcome.NamedCount(name: $0, count: 1) })
+        settings: settings.map { Outcome.NamedCount(name: $0, count: 1) },
+        example: outcome.firstAllowedWithoutSetting(kind))
       self[kind] = run.merged(with: self[kind])
     }
     if let length = outcome.longestOutage {

@@ -11,6 +11,8 @@ struct AnomalySurvey {
     var operations: [OperationID] = []
     /// The property of the judge that found it.
     var judge: String?
+    /// That judge's anomaly.
+    var anomaly: Anomaly?
   }
 
   private let caveats: Caveats
@@ -58,7 +60,7 @@ struct AnomalySurvey {
           Case(
             occurrence: DataAnomaly.Occurrence(kind, detail, setting: setting),
             operations: (shown + write(of: detail)).sortedDistinct,
-            judge: judge.property))
+            judge: judge.property, anomaly: anomaly))
       }
     }
     return cases

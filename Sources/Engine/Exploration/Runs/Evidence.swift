@@ -20,12 +20,15 @@ public struct Evidence: Sendable {
   package internal(set) var followsData: Bool = false
   /// The dependency cycle that shows an isolation anomaly, in order; empty for any other violation.
   package let cycle: [CycleEdge]
+  /// The checker's anomaly whose text is the `detail`; nil if the violation has another source.
+  package let anomaly: Anomaly?
 
   init(
     detail: Sentence, instant: Instant? = nil, rationale: String? = nil,
     explanation: Explanation? = nil, essential: EssentialOperations? = nil, isAtEnd: Bool = false,
-    cycle: [CycleEdge] = []
+    cycle: [CycleEdge] = [], anomaly: Anomaly? = nil
   ) {
+    self.anomaly = anomaly
     self.cycle = cycle
     self.isAtEnd = isAtEnd
     self.detail = detail

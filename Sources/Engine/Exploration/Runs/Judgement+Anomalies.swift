@@ -21,7 +21,9 @@ extension Judgement {
         let asked = judges.histories.map(\.property)
         let remedy = "; check.\(kind.option)=\"fail\" makes that a failure"
         allowances += cases.filter { !asked.contains($0.judge ?? "") }.map(\.occurrence).map {
-          Outcome.Allowance(kind: kind, setting: $0.setting, text: $0.words + remedy)
+          Outcome.Allowance(
+            kind: kind, setting: $0.setting, text: $0.words + remedy,
+            textWithoutSetting: $0.detail.text + remedy)
         }
         causes += allowances.filter { $0.kind == kind }.map {
           (kind, DataAnswer.Cause(setting: $0.setting))
@@ -87,8 +89,9 @@ extension Judgement {
     var evidence = Evidence(
       detail: first.occurrence.detail, instant: first.occurrence.instant, rationale: rationale,
       essential: first.operations.isEmpty
-        ? nil : EssentialOperations(operations: first.operations, forgotten: 0, isSufficient: false)
-    )
+        ? nil
+        : EssentialOperations(operations: first.operations, forgotten: 0, isSufficient: false),
+      anomaly: first.anomaly)
     evidence.followsData = true
     return evidence
   }

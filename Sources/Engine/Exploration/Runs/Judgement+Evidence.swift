@@ -28,7 +28,7 @@ extension Judgement {
       instant: isLasting ? nil : operations.compactMap(\.completionTime).max(),
       essential: anomaly.map {
         EssentialOperations(operations: $0.operations.sorted(), forgotten: 0, isSufficient: false)
-      }, cycle: anomaly?.cycle ?? [])
+      }, cycle: anomaly?.cycle ?? [], anomaly: anomaly)
   }
 
   /// The facts about an operation that no order of the history allows.

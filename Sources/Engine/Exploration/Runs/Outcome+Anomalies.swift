@@ -7,11 +7,18 @@ extension Outcome {
     let kind: DataAnomaly
     let setting: String?
     let text: String
+    /// The `text` without the clause that names the setting; nil in files of release 0.5.0 or earlier.
+    var textWithoutSetting: String?
   }
 
   /// The anomalies of a kind, each with the setting that allows it and the option that makes it a failure.
   public func allowed(_ kind: DataAnomaly) -> [String] {
     kind == .loss ? losses : (allowances ?? []).filter { $0.kind == kind }.map(\.text)
+  }
+
+  /// Describes the first allowed anomaly of a kind without naming the setting that allows it.
+  package func firstAllowedWithoutSetting(_ kind: DataAnomaly) -> String? {
+    allowances?.first { $0.kind == kind }?.textWithoutSetting
   }
 
   /// Those of all kinds, losses first.

@@ -72,7 +72,8 @@ extension RunRecord {
         }
         let detail: Sentence = Sentence(anomaly?.text ?? kind)
         let evidence: Evidence = Evidence(
-          detail: detail, instant: end, essential: essential, cycle: anomaly?.cycle ?? [])
+          detail: detail, instant: end, essential: essential, cycle: anomaly?.cycle ?? [],
+          anomaly: anomaly)
         return (judge.property, kind, evidence)
       }
       let culprit: Operation = history.operations[explanation.operation.position]

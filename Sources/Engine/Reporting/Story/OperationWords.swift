@@ -20,16 +20,17 @@ package struct OperationWords {
     (self.invocation, self.completion) = (invocation, completion)
   }
 
-  /// What the client asked for.
-  package func request(namesKey: Bool = true) -> String {
+  /// Describes what the client asked for; a transaction's `name`, such as `T7`, follows the first verb.
+  package func request(namesKey: Bool = true, name: String? = nil) -> String {
+    let label: String = name.map { " \($0)" } ?? ""
     let key: String = namesKey && invocation.key != .none ? " of key \(invocation.key)" : ""
     guard let steps = Self.microOperations(in: invocation.input) else {
       let input: String = invocation.input == .none ? "" : " " + Self.words(for: invocation.input)
-      return invocation.function + input + key
+      return "\(invocation.function)\(label)\(input)\(key)"
     }
-    let text: String = Self.requests(steps).joined(separator: ", ")
     let isOneKind: Bool = steps.allSatisfy { $0.name == invocation.function }
-    return (isOneKind ? text : "\(invocation.function) (\(text))") + key
+    let text: String = Self.requests(steps, label: isOneKind ? label : "").joined(separator: ", ")
+    return (isOneKind ? text : "\(invocation.function)\(label) (\(text))") + key
   }
 
   /// What the client was told.
@@ -60,25 +61,26 @@ package struct OperationWords {
     return steps.count == parts.count ? steps : nil
   }
 
-  /// Sends in a row to one key are one phrase.
-  private static func requests(_ steps: [MicroOperation]) -> [String] {
+  /// Sends in a row to one key are one phrase; `label` follows the verb of the first phrase.
+  private static func requests(_ steps: [MicroOperation], label: String = "") -> [String] {
     guard let first = steps.first else { return [] }
     let sends: [Value] = steps.prefix {
       $0.name == "send" && $0.arguments.count == 2 && $0.arguments[0] == first.arguments.first
     }.map { $0.arguments[1] }
     let phrase: String =
       sends.isEmpty
-      ? request(first) : "send \(Sentence.list(sends.map(abridged))) to key \(first.arguments[0])"
+      ? request(first, label: label)
+      : "send\(label) \(Sentence.list(sends.map(abridged))) to key \(first.arguments[0])"
     return [phrase] + requests(Array(steps.dropFirst(max(1, sends.count))))
   }
 
-  private static func request(_ step: MicroOperation) -> String {
+  private static func request(_ step: MicroOperation, label: String = "") -> String {
     let values: [String] = step.arguments.map(abridged)
     switch (step.name, values.count) {
-    case ("r", 2): return "read key \(values[0])"
-    case ("w", 1), ("w", 2): return "write key " + values.joined(separator: " = ")
-    case ("append", 2): return "append \(values[1]) to key \(values[0])"
-    default: return ([step.name] + values).joined(separator: " ")
+    case ("r", 2): return "read\(label) key \(values[0])"
+    case ("w", 1), ("w", 2): return "write\(label) key " + values.joined(separator: " = ")
+    case ("append", 2): return "append\(label) \(values[1]) to key \(values[0])"
+    default: return ([step.name + label] + values).joined(separator: " ")
     }
   }
 

@@ -101,11 +101,13 @@ package struct StoryTeller {
   }
 
   /// What is wrong, in one sentence.
-  package var headline: String { namingClients(StoryVerdict(record).headline) }
+  package var headline: String { verdict.headline }
   /// Why it is wrong, in sentences.
-  package var reasons: [String] { StoryVerdict(record).reasons.map(namingClients) }
+  package var reasons: [String] { verdict.reasons }
   /// The object that the operations are about, if they are about one.
-  package var key: String? { StoryVerdict(record).key }
+  package var key: String? { verdict.key }
+
+  private var verdict: StoryVerdict { StoryVerdict(record, description: violationDescription) }
   /// Whether the causes go further back than the story does.
   package var isCut: Bool { slice.isCut }
   /// The steps of the story as the events alone tell them.
@@ -130,7 +132,7 @@ package struct StoryTeller {
       observed.firstIndex(of: edge.source).map {
         Story.Dependency(
           transaction: record.transactionName(of: edge.source), client: $0, kind: edge.kind,
-          text: namingClients(edge.text))
+          text: edge.text)
       }
     }
     return cycle.isEmpty ? nil : cycle

@@ -8,9 +8,12 @@ import Simulation
 /// What is wrong with a run, and why it is wrong.
 struct StoryVerdict {
   private let record: RunRecord
+  /// The rule's or the checker's description of the violation, with the names that the story uses.
+  private let description: String
 
-  init(_ record: RunRecord) {
+  init(_ record: RunRecord, description: String) {
     self.record = record
+    self.description = description
   }
 
   /// The object that the certificate is about.
@@ -20,7 +23,7 @@ struct StoryVerdict {
 
   /// The sentences in which the rule or the checker describes the violation.
   private var detail: [String] {
-    (record.evidence?.detail.text ?? "").split(separator: ". ").reduce(into: []) {
+    description.split(separator: ". ").reduce(into: []) {
       sentences, part in
       // The ellipsis of an abbreviated list ends no sentence, nor does a line of a quoted log.
       guard let last = sentences.last, last.hasSuffix("..") || part.hasPrefix("| ") else {
