@@ -433,7 +433,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "OrreryServersTests",
     [
       "Determinism", "Histories", "OrreryCapture", "OrreryDrivers", "OrreryServers", "ProtocolKit",
-      "OrreryRunners", "Scenarios", "Simulation", "Text",
+      "OrreryRunners", "Scenarios", "Simulation", "Supervisor", "Text",
     ]
   ),
   (
