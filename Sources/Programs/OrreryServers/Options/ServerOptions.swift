@@ -147,10 +147,10 @@ struct ServerOptions: Sendable {
   }
 
   private mutating func read(supervision section: inout StrictObject) throws(ScenarioError) {
-    if let preempts = try section.optional("preemption")?.boolean() {
-      plan.breakpoints.preempts = preempts
-      if !preempts { plan.breakpoints.slowNodes = 0..<0 }
-    }
+    let preemption: PreemptionMode =
+      try section.optional("preemption")?.preemption(ifTrue: .full, ifFalse: .off) ?? .starvation
+    plan.breakpoints.preempts = preemption == .full
+    if preemption == .off { plan.breakpoints.slowNodes = 0..<0 }
     plan.breakpoints.hasFailpoints = try section.optional("failpoints")?.boolean() ?? false
     plan.hasTimerSlack = try section.optional("timer_slack")?.boolean() ?? false
     let most: Int = Int(ExternalPrograms.mostRunsPerBoot)

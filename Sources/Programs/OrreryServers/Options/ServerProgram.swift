@@ -138,7 +138,9 @@ struct ServerProgram: Hashable, Sendable {
     restartPolicy = policy ?? restartPolicy
     restarts = try section.optional("restart")?.boolean() ?? (policy != nil)
     restartsAfterSuccess = try section.optional("restart_after_success")?.boolean() ?? restarts
-    isPreempted = try section.optional("preemption")?.boolean() ?? true
+    let preemption: RolePreemption? = try section.optional("preemption")?
+      .preemption(ifTrue: .inherit, ifFalse: .exempt)
+    isPreempted = preemption != .exempt
     grace = try section.optional("stop_grace")?.duration()
     leaderLine = try section.optional("leader")?.text()
     actions = try RoleActions(&section, of: nodes)
