@@ -1,0 +1,80 @@
+import Foundation
+import Testing
+
+/// docs/reference/environment.md is generated from `VariableGroup.all`, and that table agrees with the code.
+@Suite struct EnvironmentPageTests {
+  private static let prefix = "ORRERY_"
+  private static let path = "docs/reference/environment.md"
+  private static let table = "Tests/TidyTests/EnvironmentVariables.swift"
+  private static let command =
+    "ORRERY_RECORD_ENVIRONMENT=1 swift test --filter EnvironmentPageTests"
+
+  /// Macros of the C preprocessor, whose names look like those of variables.
+  private static let macros: Set = [
+    "ORRERY_EXAMPLES_H", "ORRERY_FIRST_EXEC", "ORRERY_HOOKS_H", "ORRERY_PATIENCE",
+    "ORRERY_WITHOUT_SUPERVISION",
+  ]
+
+  private static let inProduct = names(in: ["Sources", "python", "Package.swift"])
+
+  private static var page: String {
+    let head = """
+      # Environment variables
+
+      No variable affects the run of a built-in system. Real programs inherit some of your variables, and those can change a run and its verdict:
+      [servers](node-machine.md#what-a-node-sees-of-your-shell) and [Maelstrom nodes](supervisor.md#what-a-program-sees) get the settings of the runtimes,
+      and `orrery test` and other [clients with a workspace](test-programs.md#the-workspace) get nearly all. [Compose files](../guides/compose.md) can refer to any.
+
+      This page comes from `\(table)`, by `\(command)`.
+
+      """
+    let sections = VariableGroup.all.map { group in
+      let rows = group.variables.map { "| `\($0.name)` | \($0.meaning) |\n" }.joined()
+      return "\n## \(group.heading)\n\n\(group.introduction)\n\n| variable | meaning |\n|---|---|\n"
+        + rows
+    }
+    return head + sections.joined()
+  }
+
+  /// Returns every word that begins with `ORRERY_` in these files and below these folders, except in the table.
+  private static func names(in paths: [String]) -> Set<String> {
+    let files = paths.flatMap { path in
+      let below = FileManager.default.subpaths(atPath: Repository.root.appending(path: path).path)
+      return [path] + (below ?? []).map { "\(path)/\($0)" }
+    }
+    let words = files.filter { $0 != table }.flatMap { file in
+      let text = try? String(contentsOf: Repository.root.appending(path: file), encoding: .utf8)
+      return (text ?? "").components(separatedBy: prefix).dropFirst().map { rest in
+        prefix + rest.prefix { $0.isUppercase || $0.isNumber || $0 == "_" }
+      }
+    }
+    return Set(words).subtracting(macros + [prefix])
+  }
+
+  /// Returns the `ORRERY_` variables of these groups as the code spells them, without a part that varies.
+  private static func names(of groups: [VariableGroup]) -> Set<String> {
+    let names = groups.flatMap(\.variables).map { String($0.name.prefix { $0 != "<" }) }
+    return Set(names.filter { $0.hasPrefix(prefix) })
+  }
+
+  @Test func `the page is current`() throws {
+    let file = Repository.root.appending(path: Self.path)
+    if ProcessInfo.processInfo.environment["ORRERY_RECORD_ENVIRONMENT"] != nil {
+      try Self.page.write(to: file, atomically: true, encoding: .utf8)
+    }
+    let isCurrent = try String(contentsOf: file, encoding: .utf8) == Self.page
+    #expect(isCurrent, "run: \(Self.command)")
+  }
+
+  @Test func `the table has every variable that the code names`() {
+    let missing = Self.inProduct.subtracting(Self.names(of: VariableGroup.all)).sorted()
+    #expect(missing.isEmpty, "add them to \(Self.table)")
+  }
+
+  @Test func `the code names every variable of the table`() {
+    let ofProduct = VariableGroup.all.filter { $0.heading != VariableGroup.tests.heading }
+    #expect(Self.names(of: ofProduct).subtracting(Self.inProduct).sorted() == [])
+    let inTests = Self.names(in: ["scripts", ".ci"] + Repository.tests.map(\.path))
+    #expect(Self.names(of: [.tests]).subtracting(inTests).sorted() == [])
+  }
+}
