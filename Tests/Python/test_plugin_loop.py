@@ -75,6 +75,13 @@ def test_a_failing_seed_goes_first_until_enough_fresh_ones_have_passed(run, call
     assert "--for=120000ms --jobs=3" in search and "--runs" not in search
 
 
+def test_a_replay_has_two_spellings_that_exclude_each_other(run, calls):  # noqa: F811
+    for option in "--orrery-replay=7", "--orrery-seed=7":
+        assert "= 1 passed" in run(MARKED, option) and "0x7" in calls()[0]
+    both = outer_pytest("--orrery-replay=7", "--orrery-seed=7", stderr=subprocess.PIPE, text=True)
+    assert "are the same option" in both.communicate()[1] and both.returncode == pytest.ExitCode.USAGE_ERROR
+
+
 def test_lines_fit_and_their_commands_run(run, calls, monkeypatch):  # noqa: F811
     monkeypatch.setenv("FAILS", "fuzz")
     name = "test_" + "long_" * 14 + "name"

@@ -131,7 +131,8 @@ def test_the_options_of_the_plugin_remain(lab, shipped):
                                        cwd=lab.folder, env=variables, text=True)
         return set(re.findall(r"^  (--orrery[\w-]*|orrery_\w+)", text, re.M))
 
-    assert {"--orrery-seed"} <= options(shipped) <= options(ROOT)
+    # An option may leave the help; the next test runs the one that has.
+    assert {"--orrery-seed"} <= options(shipped) <= options(ROOT) | {"--orrery-seed"}
 
 
 @pytest.mark.parametrize("release, package, selection, passes", [
