@@ -107,6 +107,7 @@ runs:
         if test -n "$SEED_FROM"; then words+=(--seed-from "$SEED_FROM"); fi
         if test -n "$PART"; then words+=(--part "$PART"); fi
         status=0
+        # The input `version` may name a release that has only --page, the older spelling of --output.
         orrery fuzz "${words[@]}" --allow-scenario --results "$reports/findings.jsonl" \
           --junit "$reports/junit.xml" --sarif "$reports/findings.sarif" --page "$reports/report.html" || status=$?
         echo "exit-code=$status" >>"$GITHUB_OUTPUT"

@@ -77,8 +77,8 @@ struct ArgumentParserTests {
     ("run", "run needs a SCENARIO"),
     ("run a b", "unexpected argument \"b\""),
     ("help run x", "unexpected argument \"x\""),
-    ("run kv --sede 1", "unknown option --sede; did you mean --seed?"),
-    ("run kv -seed 1", "unknown option -seed; did you mean --seed?"),
+    ("fuzz kv --sede 1", "unknown option --sede; did you mean --seed?"),
+    ("fuzz kv -seed 1", "unknown option -seed; did you mean --seed?"),
     ("run kv --rename x", "unknown option --rename; it belongs after orrery check"),
     ("run kv --zzzz", "unknown option --zzzz"),
     ("run kv --log=yes", "--log takes no value"),
@@ -112,11 +112,11 @@ struct ArgumentParserTests {
   }
 
   @Test func `a usage error points to the page that helps`() {
-    let error = #expect(throws: UsageError.self) { try ArgumentParser.parse(["run", "--sede"]) }
+    let error = #expect(throws: UsageError.self) { try ArgumentParser.parse(["fuzz", "--sede"]) }
     #expect(
       error?.render() == """
         orrery: unknown option --sede; did you mean --seed?
-        See: orrery help run
+        See: orrery help fuzz
 
         """)
     #expect(UsageError("oh").render() == "orrery: oh\nSee: orrery --help\n")

@@ -35,7 +35,7 @@ struct HelpTextTests {
     orrery replay: Replay a run and verify that it is deterministic
 
     USAGE
-      orrery replay RUN... [--seed N] [--log] [--properties] [--record]
+      orrery replay RUN... [--replay SEED] [--log] [--properties] [--record]
              [--expect-digest HEX] [--debug EVENT] [--gdb NODE] [--calls NODE]
              [--keep] [--follow] [--pcap FILE] [--no-story] [--no-diagram]
              [--width N]
@@ -44,7 +44,7 @@ struct HelpTextTests {
       RUN  SCENARIO@SEED, a finding (F-...), or capsule files and directories.
 
     OPTIONS
-      --seed N             The seed of a scenario that is named without @SEED.
+      --replay SEED        Use the run with this seed, as SCENARIO@SEED does.
       --log                Print every event of the run.
       --properties         List every property, and the faults of each role.
       --record             Save this run in traces/ as the golden trace.
@@ -97,7 +97,8 @@ struct HelpTextTests {
 
   @Test func `no option of a verb hides a global one or another of its own`() {
     for command in CommandTable.orrery.commands {
-      let names = (command.options + GlobalOptions.specifications).map(\.name)
+      let options = command.options + GlobalOptions.specifications
+      let names = options.map(\.name) + options.compactMap(\.formerName)
       for (index, name) in names.enumerated() { #expect(!names[..<index].contains(name)) }
       #expect(command.positionals.dropLast().allSatisfy { !$0.isRepeated })
       #expect(command.positionals.drop(while: \.isRequired).allSatisfy { !$0.isRequired })

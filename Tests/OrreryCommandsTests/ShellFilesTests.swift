@@ -25,7 +25,7 @@ import Testing
     for command in CommandTable.orrery.commands {
       let page = ManualPage.text(about: command)
       #expect(page.hasPrefix(".TH ORRERY-\(command.name.uppercased()) 1 "))
-      for option in command.options {
+      for option in command.visibleOptions {
         #expect(page.contains("\\-\\-" + option.name.replacing("-", with: "\\-")))
       }
       let shown = try output(of: "/usr/bin/groff", arguments: "-man", "-Tascii", "-ww", input: page)

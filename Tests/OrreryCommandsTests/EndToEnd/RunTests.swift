@@ -63,7 +63,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("run raft/steady --sede 4", Int32(64), "did you mean --seed?"),
+    ("run raft/steady --sede 4", Int32(64), "did you mean --replay?"),
     ("rnu raft/steady", 64, "did you mean \"run\"?"),
     ("run raft/steady --seed 9f2c", 64, "did you mean 0x9f2c?"),
     ("run raft/steady --log --json", 64, "--log is for people"),

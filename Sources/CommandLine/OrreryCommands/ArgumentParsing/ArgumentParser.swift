@@ -24,6 +24,8 @@ struct ArgumentParser {
   private var positionals: [ParsedValue] = []
   private var flags: [String] = []
   private var values: [String: ParsedValue] = [:]
+  /// For each option in `values`, the long name by which the user gave it.
+  private var typedNames: [String: String] = [:]
   private var allowed: [String] = []
   /// The words so far but for the change of folder, which must not happen twice.
   private var wordsInFolder: [String] = []
@@ -85,27 +87,32 @@ struct ArgumentParser {
       separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     let name = String(halves[0])
     let attached = halves.count == 2 ? String(halves[1]) : nil
-    guard let option = options.first(where: { $0.name == name || $0.name == Self.synonyms[name] })
-    else {
-      throw unknownOption("--\(name)")
+    let option: OptionSpecification? = options.first {
+      $0.name == name || $0.formerName == name || $0.name == Self.synonyms[name]
     }
+    guard let option else { throw unknownOption("--\(name)") }
     guard let kind = option.kind else {
       if attached != nil { throw failure("--\(name) takes no value") }
       return try add(option)
     }
-    try readValue(of: option, kind: kind, attached: attached)
+    try readValue(of: option, typedAs: name, kind: kind, attached: attached)
   }
 
   private mutating func readValue(
-    of option: OptionSpecification, kind: ValueKind, attached: String?
+    of option: OptionSpecification, typedAs name: String, kind: ValueKind, attached: String?
   ) throws(UsageError) {
-    let name = option.name
     guard let text = attached ?? nextValue() else {
       throw failure("--\(name) needs a value", hint: "such as --\(option.usage.dropFirst(2))")
     }
     guard name != OptionName.allow.text else { return allowed.append(text) }
-    if values[name] != nil { throw failure("--\(name) is given twice") }
-    values[name] = try value(of: text, kind: kind, for: "--\(name)")
+    if let earlier = typedNames[option.name] {
+      throw earlier == name
+        ? failure("--\(name) is given twice")
+        : failure(
+          "--\(earlier) and --\(name) are the same option", hint: "give --\(option.name) once")
+    }
+    typedNames[option.name] = name
+    values[option.name] = try value(of: text, kind: kind, for: "--\(name)")
   }
 
   private mutating func readLetters(_ word: String) throws(UsageError) {
@@ -120,7 +127,8 @@ struct ArgumentParser {
           throw failure("-\(letter) takes a value, so no letters stand before it")
         }
         return try readValue(
-          of: option, kind: kind, attached: letters.isEmpty ? nil : String(letters))
+          of: option, typedAs: option.name, kind: kind,
+          attached: letters.isEmpty ? nil : String(letters))
       }
       try add(option)
     }
@@ -166,7 +174,10 @@ struct ArgumentParser {
     let arguments = ParsedArguments(
       command: command, positionals: positionals, flags: flags, values: values,
       wordsInFolder: wordsInFolder)
-    return .command(arguments, global)
+    if typedNames[OptionName.output.text] == OptionName.output.text {
+      try arguments.refusePageNamedLikeData()
+    }
+    return .command(arguments.withResultsFolderInPlace(), global)
   }
 
   private func globalOptions() throws(UsageError) -> GlobalOptions {
@@ -194,13 +205,25 @@ struct ArgumentParser {
   }
 
   private func unknownOption(_ name: String) -> UsageError {
-    let known = options.map { "--\($0.name)" }
-    if let nearest = Suggestion.nearest(to: name, among: known) {
-      return failure("unknown option \(name)", hint: "did you mean \(nearest)?")
+    if let nearest = option(resembling: name) {
+      return failure(
+        "unknown option \(name)", hint: "did you mean --\(nearest.successor ?? nearest.name)?")
     }
-    let owner = table.visibleCommands.first { $0.options.contains { "--\($0.name)" == name } }
+    let owner = table.visibleCommands.first {
+      $0.visibleOptions.contains { "--\($0.name)" == name }
+    }
     return failure(
       "unknown option \(name)", hint: owner.map { "it belongs after \(Program.name) \($0.name)" })
+  }
+
+  /// Returns the option that the user probably meant: the one that another verb once called so, or else the
+  /// one whose name is closest.
+  private func option(resembling word: String) -> OptionSpecification? {
+    let renamed: OptionSpecification? = table.visibleCommands.flatMap(\.options)
+      .first { $0.formerName.map { "--\($0)" } == word }
+    if let own = options.first(where: { $0.name == renamed?.name }) { return own }
+    let nearest: String? = Suggestion.nearest(to: word, among: options.map { "--\($0.name)" })
+    return options.first { "--\($0.name)" == nearest }
   }
 
   private func failure(_ message: String, hint: String? = nil) -> UsageError {

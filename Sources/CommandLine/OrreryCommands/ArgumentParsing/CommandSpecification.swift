@@ -31,9 +31,12 @@ struct CommandSpecification: Sendable {
     self.isForPeople = isForPeople
   }
 
+  /// The options that the help, the manual pages and the completions show.
+  var visibleOptions: [OptionSpecification] { options.filter { $0.successor == nil } }
+
   /// The words of a usage line after `orrery`, each to be kept whole.
   var usage: [String] {
-    [name] + positionals.map(\.usage) + options.map { "[\($0.usage)]" }
+    [name] + positionals.map(\.usage) + visibleOptions.map { "[\($0.usage)]" }
   }
 }
 
@@ -83,6 +86,12 @@ struct OptionSpecification: Sendable {
 
   let help: String
 
+  /// The name that an earlier release gave this option. The parser accepts it, and no help shows it.
+  private(set) var formerName: String?
+
+  /// The name of the option that users should give instead. If there is one, no help shows this option.
+  private(set) var successor: String?
+
   private init(
     _ name: String, letter: Character?, kind: ValueKind?, placeholder: String,
     help: String
@@ -109,6 +118,20 @@ struct OptionSpecification: Sendable {
   ) -> OptionSpecification {
     OptionSpecification(
       name.text, letter: letter, kind: kind, placeholder: placeholder, help: help)
+  }
+
+  /// Returns this option with a second long name, which an earlier release used.
+  func formerly(_ name: String) -> OptionSpecification {
+    var renamed: OptionSpecification = self
+    renamed.formerName = name
+    return renamed
+  }
+
+  /// Returns this option marked as replaced by another: it keeps working, but no help shows it.
+  func superseded<Value>(by option: OptionName<Value>) -> OptionSpecification {
+    var retired: OptionSpecification = self
+    retired.successor = option.text
+    return retired
   }
 
   /// The option as a usage line shows it, such as `--seed N`.

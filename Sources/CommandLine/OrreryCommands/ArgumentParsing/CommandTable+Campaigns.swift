@@ -20,6 +20,7 @@ extension CommandSpecification {
       .value(
         .seedFrom, "TEXT", .text, help: "Derive all seeds from a text, such as a commit hash."),
       .value(.seeds, "A..B", .seedRange, help: "Run exactly the seeds from A to B inclusive."),
+      .replay,
       .value(
         .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
       .value(
@@ -38,9 +39,10 @@ extension CommandSpecification {
         .runMemory, "SIZE", .size,
         help: "Abort and report a run that needs more memory (default: 4GiB)."),
       .value(
-        .results, "FILE", .text, help: "Append findings to this file as they occur."),
-      .value(
-        .out, "DIR", .text, help: "Like --results, with one file per shard in this directory."),
+        .results, "FILE", .text,
+        help: "Append findings to this file as they occur; DIR/ keeps one file per shard."),
+      .value(.out, "DIR", .text, help: "The older spelling of --results DIR/.")
+        .superseded(by: .results),
       .flag(.resume, help: "Resume the last campaign in the results file, if any."),
       .value(
         .baseline, "FILE", .text,
@@ -50,7 +52,7 @@ extension CommandSpecification {
         help: "Which findings cause exit code 1 (default: any)."),
       .value(.junit, "FILE", .text, help: "Also write a JUnit XML report."),
       .value(.sarif, "FILE", .text, help: "Also write a SARIF report for code scanning."),
-      .value(.page, "FILE", .text, help: "Also write an HTML report."),
+      .page(help: "Also write an HTML report."),
       .value(
         .verifyEvery, "N", .integer(0...1_000_000),
         help:
@@ -69,12 +71,12 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "FILE", isRepeated: true,
-        help: "A --results file of fuzz --part K/N, or an --out directory.")
+        help: "A --results file of fuzz --part K/N, or a directory of them.")
     ],
     options: [
       .value(.junit, "FILE", .text, help: "Also write a JUnit XML report."),
       .value(.sarif, "FILE", .text, help: "Also write a SARIF report for code scanning."),
-      .value(.page, "FILE", .text, help: "Also write an HTML report."),
+      .page(help: "Also write an HTML report."),
       .everyProperty,
     ],
     example: "\(Program.name) merge part-1.jsonl part-2.jsonl")
@@ -91,6 +93,7 @@ extension CommandSpecification {
       .value(.runs, "N", .integer(1...1_000_000), help: "Seeds per value (default: 200)."),
       .value(.seed, "N", .seed, help: "Derive all seeds from this one (default: 1)."),
       .value(.seeds, "A..B", .seedRange, help: "Run exactly the seeds from A to B inclusive."),
+      .replay,
       .value(
         .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
     ],
@@ -110,6 +113,7 @@ extension CommandSpecification {
       .value(.runs, "N", .integer(1...10_000), help: "Seeds per value (default: 20)."),
       .value(.seed, "N", .seed, help: "Derive all seeds from this one (default: 1)."),
       .value(.seeds, "A..B", .seedRange, help: "Run exactly the seeds from A to B inclusive."),
+      .replay,
       .value(
         .jobs, "N", .integer(1...256),
         help: "Number of values that are measured at once (default: one per core)."),

@@ -28,9 +28,9 @@ extension CommandSpecification {
         help: "The nodes that are interchangeable."),
       .value(
         .maxDepth, "N", .integer(0 ... .max), help: "Give up beyond N moves, with exit code 2."),
-      .value(.timeout, "DURATION", .duration, help: "Give up after this time."),
+      .value(.timeout, "DURATION", .duration, help: "Give up after this time.").formerly("timeout"),
       .value(.memory, "SIZE", .size, help: "Give up at this much memory (default: 2GiB)."),
-      .value(.page, "FILE", .text, help: "Write a counterexample as an HTML page."),
+      .page(help: "Write a counterexample as an HTML page."),
     ] + storyOptions + [
       .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery.")
     ],

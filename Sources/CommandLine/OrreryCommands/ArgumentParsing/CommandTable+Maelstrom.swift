@@ -12,7 +12,10 @@ extension CommandSpecification {
         help: "Arguments for the program; put -- before any that begins with a dash."),
     ],
     options: clusterOptions + workloadOptions + [
-      .value(.seed, "N", .seed, help: "The seed (default: a random one, which is printed)."),
+      .value(
+        .seed, "N", .seed,
+        help: "Derive the run or the campaign from N (default: random, and printed)."),
+      .value(.replay, "SEED", .seed, help: "Repeat the run with this seed."),
       .value(.runs, "N", .integer(1 ... .max), help: "Run a campaign of this many seeds."),
       .value(
         .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),

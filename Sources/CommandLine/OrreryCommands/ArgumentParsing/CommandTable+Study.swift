@@ -10,7 +10,7 @@ extension CommandSpecification {
         help: "SCENARIO@SEED, a finding (F-...), a capsule or a history file.")
     ],
     options: [
-      .seedOfRun,
+      .replay, .seedOfRun,
       .value(
         .depth, "DEPTH", .choice(ExplainCommand.Depth.allCases.map(\.rawValue)),
         help: "The level of detail (default: story)."),
@@ -34,7 +34,7 @@ extension CommandSpecification {
         help: "SCENARIO@SEED, a finding (F-...), a capsule, or a scenario (seed 1).")
     ],
     options: [
-      .seedOfRun,
+      .replay, .seedOfRun,
       .value(.script, "FILE", .text, help: "Execute the commands in this file and exit."),
       .flag(.fullScreen, help: "Use the full-screen, keyboard-driven interface."),
     ],

@@ -32,10 +32,11 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "SCENARIO", kind: .scenario,
-        help: "A scenario's name or file, SCENARIO@SEED, or a finding (F-...).")
+        help: "A scenario's name or file (seed 1), SCENARIO@SEED, or a finding (F-...). "
+          + "A seed is decimal or 0x hexadecimal.")
     ],
     options: [
-      .value(.seed, "N", .seed, help: "The seed, decimal or 0x hexadecimal (default: 1)."),
+      .replay, .seedOfRun,
       .flag(.earlyStop, help: "End the run soon after its history becomes invalid."),
       .flag(.log, help: "Print every event of the run."), .everyProperty,
       .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
@@ -46,7 +47,7 @@ extension CommandSpecification {
         help: "Lend the terminal to a test's debugger; the run is not judged."),
       .forRunner,
     ] + storyOptions,
-    example: "\(Program.name) run raft/steady --seed 0x2a")
+    example: "\(Program.name) run raft/steady@0x2a")
 
   static let replay = CommandSpecification(
     "replay", summary: "Replay a run and verify that it is deterministic",
@@ -57,7 +58,7 @@ extension CommandSpecification {
           "SCENARIO@SEED, a finding (F-...), or capsule files and directories.")
     ],
     options: [
-      .seedOfRun,
+      .replay, .seedOfRun,
       .flag(.log, help: "Print every event of the run."), .everyProperty,
       .flag(.record, help: "Save this run in traces/ as the golden trace."),
       .value(
@@ -81,7 +82,7 @@ extension CommandSpecification {
         help: "A failing run, a finding (F-...) or a capsule.")
     ],
     options: [
-      .seedOfRun,
+      .replay, .seedOfRun,
       .flag(.save, help: "Save the capsule in traces/ instead of printing it."),
       .value(
         .emit, "FORM", .choice(CapsuleForm.allCases.map(\.rawValue)),
@@ -100,7 +101,7 @@ extension CommandSpecification {
         help: "SCENARIO@SEED, a finding (F-...) or a capsule.")
     ],
     options: [
-      .seedOfRun,
+      .replay, .seedOfRun,
       .value(
         .futures, "N", .integer(5...1_000),
         help: "Random continuations to try from each event (default: 20)."),
@@ -118,7 +119,7 @@ extension CommandSpecification {
         help: "Two runs; either may have overrides, as in 'raft/swarm?clients.count=8@1'.")
     ],
     options: [
-      .seedOfRun,
+      .replay, .seedOfRun,
       .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
     ],
     example: "\(Program.name) diff raft/steady@1 raft/steady@2")
@@ -131,7 +132,7 @@ extension CommandSpecification {
         help: "SCENARIO@SEED, a finding (F-...), a capsule or a history file.")
     ],
     options: [
-      .seedOfRun,
+      .replay, .seedOfRun,
       .value(
         .output, letter: "o", "FILE", .text,
         help: "The output file; - for stdout (default: report.html)."),
@@ -187,8 +188,9 @@ extension CommandSpecification {
         .export, "FORMAT", .choice(HistoryWriter.Format.allCases.map(\.rawValue)),
         help: "Convert the history to another format instead of checking it."),
       .flag(.explain, help: "Explain the verdict, with a timeline."),
-      .value(.page, "FILE", .text, help: "Write an HTML page instead (- is stdout)."),
-      .value(.timeout, "DURATION", .duration, help: "Give up after this time, with exit code 2."),
+      .page(help: "Write an HTML page instead (- is stdout)."),
+      .value(.timeout, "DURATION", .duration, help: "Give up after this time, with exit code 2.")
+        .formerly("timeout"),
       .value(
         .memory, "SIZE", .size,
         help: "The memory limit (default: 1GiB, or 8 times the file's size)."),

@@ -45,7 +45,7 @@ enum CompletionScript {
     let fixed =
       verb.name == CommandSpecification.help.name
       ? table.visibleCommands.map(\.name) : verb.positionals.flatMap(\.kind.bashWords)
-    return fixed + optionNames(verb.options) + optionNames(GlobalOptions.specifications)
+    return fixed + optionNames(verb.visibleOptions) + optionNames(GlobalOptions.specifications)
   }
 
   /// The words that may follow an option whose value is one of a few.
@@ -55,7 +55,7 @@ enum CompletionScript {
     }
     return global
       + verbs.flatMap { verb in
-        verb.options.compactMap { option in
+        verb.visibleOptions.compactMap { option in
           option.kind.map { branch("\(verb.name)--\(option.name)", words: $0.choices) }
         }
       }

@@ -14,7 +14,7 @@ enum FishCompletions {
         let isChosen = "__fish_seen_subcommand_from \(verb.name)"
         return verb.positionals.flatMap(\.kind.fishWords).map {
           rule(isChosen, words: ["-a \(quoted($0))"])
-        } + verb.options.map { rule(isChosen, words: option($0)) }
+        } + verb.visibleOptions.map { rule(isChosen, words: option($0)) }
       }
     return lines.joined(separator: "\n") + "\n"
   }

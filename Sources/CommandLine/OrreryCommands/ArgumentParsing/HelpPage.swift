@@ -39,7 +39,8 @@ struct HelpPage {
           .paragraph(
             """
             NO_COLOR and TERM=dumb turn colour off, FORCE_COLOR turns it on; COLUMNS sets the \
-            width. No variable affects a simulation.
+            width. No variable affects the run of a built-in system, but real programs inherit some of \
+            yours, and those can change a run. docs/reference/environment.md lists the variables.
             """)
         ),
         ("EXAMPLES", .examples([CommandSpecification.run, .fuzz].map(\.example))),
@@ -53,7 +54,8 @@ struct HelpPage {
       sections.append(
         ("ARGUMENTS", .entries(command.positionals.map { ($0.placeholder, $0.help) })))
     }
-    if !command.options.isEmpty { sections.append(("OPTIONS", .entries(rows(command.options)))) }
+    let options: [OptionSpecification] = command.visibleOptions
+    if !options.isEmpty { sections.append(("OPTIONS", .entries(rows(options)))) }
     sections.append(("GLOBAL OPTIONS", .entries(rows(GlobalOptions.specifications))))
     sections.append(("EXAMPLE", .examples([command.example])))
     return HelpPage(

@@ -63,7 +63,8 @@ extension OptionName<CampaignPart> {
 
 extension OptionName<Nanoseconds> {
   static let budget = OptionName("for")
-  static let timeout = OptionName("timeout")
+  /// The time limit of `check` and `exhaust`, which is spelled `--for` like that of every other verb.
+  static let timeout: OptionName = budget
   static let shrink = OptionName("shrink")
   static let runTimeout = OptionName("run-timeout")
   static let untilQuiet = OptionName("until-quiet")
@@ -89,7 +90,8 @@ extension OptionName<String> {
   static let svg = OptionName("svg")
   static let emit = OptionName("emit")
   static let sarif = OptionName("sarif")
-  static let page = OptionName("page")
+  /// The file for an HTML page, which is spelled `--output` like the output file of every other verb.
+  static let page: OptionName = output
   static let seedFrom = OptionName("seed-from")
   static let output = OptionName("output")
   static let model = OptionName("model")
