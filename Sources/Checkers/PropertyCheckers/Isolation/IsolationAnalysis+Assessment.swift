@@ -67,7 +67,7 @@ extension IsolationAnalysis {
         + "levels, but shows no anomaly that this one is known to forbid"
     }
     return "no anomaly could be inferred, and the search for a version order reached its limit; "
-      + "allow it more with --timeout, or have transactions read keys before they write them"
+      + "allow it more with --for, or have transactions read keys before they write them"
   }
 
   private func anomalies(forbiddenAt level: IsolationLevel) -> [Anomaly] {

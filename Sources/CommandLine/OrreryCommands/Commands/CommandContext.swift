@@ -88,7 +88,7 @@ struct CommandContext {
     guard let capsule = file.scenario.capsule else {
       throw CommandFailure(
         "\(verb): \(path) is not a capsule\n"
-          + "  a run is named SCENARIO@SEED, or SCENARIO --seed N\n", code: .usage)
+          + "  a run is named SCENARIO@SEED, or SCENARIO --replay SEED\n", code: .usage)
     }
     return (file, RunReference(scenario: path, seed: capsule.seed))
   }

@@ -18,7 +18,7 @@ struct ExhaustCommand {
     }
     let model: ClusterModel = try adjusted(try model(named: name))
     if context.arguments[.page] == "-" {
-      throw usage("--page needs a file, since stdout has the verdict")
+      throw usage("--output needs a file, since stdout has the verdict")
     }
     guard context.arguments.has(.inProcess) else {
       return try ChildRun.code(of: context, windsUp: true) { (signal) throws(CommandFailure) in
@@ -141,7 +141,7 @@ struct ExhaustCommand {
     }
     guard let record = verdict.counterexample else { return }
     guard let path = context.arguments[.page] else {
-      return context.hint("\n--page FILE writes this counterexample as a page")
+      return context.hint("\n--output FILE writes this counterexample as a page")
     }
     let words: [String] = context.arguments.wordsInFolder.filter { $0 != "--in-process" }
     let command: String = ([Program.name] + words.map { ShellWord($0).description }).joined(
@@ -176,7 +176,7 @@ private struct SearchWatch {
   mutating func look(at progress: ModelProgress) -> String? {
     let (now, held): (TimeInterval, Int) = (seconds, WatchedWork.heldBytes)
     if Interrupt.isRequested { return "it was interrupted" }
-    if let timeLimit, now > timeLimit { return "it took longer than --timeout" }
+    if let timeLimit, now > timeLimit { return "it took longer than --for" }
     if held + progress.imminentBytes > memoryLimit {
       return "it needs more memory than --memory (\(mebibytes(memoryLimit)))"
     }

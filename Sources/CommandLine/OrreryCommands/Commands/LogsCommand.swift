@@ -85,7 +85,7 @@ extension CommandSpecification {
         "RUN", kind: .runReference, help: "SCENARIO@SEED, a finding (F-...) or a capsule.")
     ],
     options: [
-      .seedOfRun,
+      .replay, .seedOfRun,
       .value(.node, "NAMES", .text, help: "Only these nodes or roles, separated by commas."),
       .value(.grep, "TEXT", .text, help: "Only lines with this text, ignoring case."),
       .value(.value, "VALUE", .text, help: "Only lines and operations with this value."),

@@ -61,7 +61,7 @@ package struct CoverageReport {
     }
     let more: Int = packages.count - rows.count
     return ["reached     of  fault-only  package"] + rows
-      + [(more > 0 ? "and \(more) more; " : "") + "--page and --lcov name each function"]
+      + [(more > 0 ? "and \(more) more; " : "") + "--output and --lcov name each function"]
   }
 
   var html: String {

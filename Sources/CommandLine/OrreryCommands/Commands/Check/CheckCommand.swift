@@ -19,7 +19,7 @@ struct CheckCommand {
     guard inputs.count == 1 else {
       guard page ?? "-" == "-" else {
         throw CommandFailure(
-          "\(Program.name) check: --page holds one history, but there are \(inputs.count)\n"
+          "\(Program.name) check: --output holds one history, but there are \(inputs.count)\n"
             + "  name one of them\n", code: .usage)
       }
       return try CheckSupervisor(context: context).run(inputs)
