@@ -2,7 +2,7 @@
 struct VariableGroup {
   let heading: String
   let introduction: String
-  /// Each variable's name and meaning. A part of a name that varies stands last, in angle brackets.
+  /// Each variable's name and meaning; a part of a name that varies stands last, in angle brackets.
   let variables: [(name: String, meaning: String)]
 
   static let all = [program, libraries, plugin, nodes, build, tests, internals]

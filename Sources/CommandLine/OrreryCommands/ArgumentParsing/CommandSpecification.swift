@@ -86,10 +86,10 @@ struct OptionSpecification: Sendable {
 
   let help: String
 
-  /// The name that an earlier release gave this option. The parser accepts it, and no help shows it.
+  /// The name that an earlier release gave this option, which the parser accepts and no help shows.
   private(set) var formerName: String?
 
-  /// The name of the option that users should give instead. If there is one, no help shows this option.
+  /// The name of the option that users should give instead; if there is one, no help shows this option.
   private(set) var successor: String?
 
   private init(
