@@ -77,7 +77,9 @@ def test_a_failing_seed_goes_first_until_enough_fresh_ones_have_passed(run, call
 
 def test_a_replay_has_two_spellings_that_exclude_each_other(run, calls):  # noqa: F811
     for option in "--orrery-replay=7", "--orrery-seed=7":
-        assert "= 1 passed" in run(MARKED, option) and "0x7" in calls()[0]
+        run(MARKED, option)
+        call = calls()[0]
+        assert " run " in call and "0x7" in call, call
     both = outer_pytest("--orrery-replay=7", "--orrery-seed=7", stderr=subprocess.PIPE, text=True)
     assert "are the same option" in both.communicate()[1] and both.returncode == pytest.ExitCode.USAGE_ERROR
 
