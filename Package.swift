@@ -91,7 +91,8 @@ let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration:
 /// Large modules in which campaigns spend little time: they are optimised for size.
 let cold: Set<String> = [
   "OrreryServers", "OrreryImages", "OrreryCapture", "OrreryCommands", "Reporting", "CheckerAudit",
-  "OrreryDrivers", "Maelstrom", "Scenarios", "OrreryImport", "OrreryRunners", "OrreryServerStories", "OrreryWorkers",
+  "OrreryDrivers", "Maelstrom", "Scenarios", "OrreryImport", "OrreryRunners", "OrreryServerStories",
+  "OrreryWorkers",
 ]
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 
@@ -235,7 +236,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     "Reporting",
     [
       "Terminal", "Traces", "Exploration", "Checking", "Histories", "Simulation", "ProtocolKit",
-      "Determinism", "OrreryPlatform", "OrreryExhaustion",
+      "Determinism", "OrreryPlatform", "OrreryExhaustion", "OrreryPageScripts",
     ]
   ),
   (
@@ -256,14 +257,13 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     "OrreryWorkers",
     [
       "Reporting", "Terminal", "Exploration", "Simulation", "Supervisor", "OrreryLinux",
-      "OrreryPlatform", "Determinism", "OrreryPageScripts",
+      "OrreryPlatform", "Determinism",
     ]
   ),
   (
     "OrreryCommands",
     [
-      "OrreryImport",
-      "OrreryWorkers",
+      "OrreryImport", "OrreryWorkers",
       "Benchmarks", "SystemKit", "Reporting", "Terminal", "Scenarios", "Text", "Traces",
       "Exploration", "CheckerAudit", "PropertyCheckers", "Checking", "Histories", "Simulation",
       "ProtocolKit", "Determinism", "Maelstrom", "Supervisor", "OrreryPlatform", "OrreryExhaustion",

@@ -34,7 +34,7 @@ def test_a_page_begins_with_the_story_and_hides_the_plugins_reference(lab):
     lab.orrery(f"fuzz '{reference}' --allow-scenario --seeds 1..1 --jobs 1 --page campaign", 1)
     run, campaign = ((lab.folder / name).read_text() for name in ("run", "campaign"))
     for html in run, campaign:
-        assert "clients.runner" not in html and "pytest 'test_c.py::test_a[b]' -x --orrery-seed 0x1" in html
+        assert "clients.runner" not in html and "pytest 'test_c.py::test_a[b]' -x --orrery-replay 0x1" in html
         [down] = [span for span in data(html, "lab")["downtimes"] if span["lane"] == 0 and "to" in span]
         assert down["from"] < down["to"]
         assert [(row["from"], row["lane"]) for row in data(html, "lab")["story"]["rows"] if row["kind"] == "lost"] == [

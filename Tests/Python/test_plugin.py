@@ -157,7 +157,7 @@ def test_unmarked(cluster): pass
     for text in "undecided, which is no pass", "no scenario absent.json5", "exited with code 65", "mark it with":
         assert text in output, output
     assert "NEVER HIT: restarts" in output and 'unknown key "nonsense"' in output, output
-    assert re.search(r"pytest test_shop.py::test_never_starts[ \\\n]+--orrery-seed 0x", output), output
+    assert re.search(r"pytest test_shop.py::test_never_starts[ \\\n]+--orrery-replay 0x", output), output
     assert "clients.runner" not in output and "orrery replay" not in output, output
 
 
@@ -223,7 +223,7 @@ def test_passes(cluster, request):
 
 @pytest.mark.parametrize("code, records, words", [
     (3, '{"kind": "finding", "seed": "0x7", "signature": "F-1"}\n{"kind": "story", "text": "a tale"}\n',
-     "a tale\n\nreplay  pytest test_shop.py::test_a --orrery-seed 0x7"),
+     "a tale\n\nreplay  pytest test_shop.py::test_a --orrery-replay 0x7"),
     (70, "", "repeat  pytest test_shop.py::test_a --orrery-runs=10 --orrery-seed-from=1"),
 ], ids=["unreplayable", "crashed"])
 def test_the_seeds_are_named_however_orrery_ends(run, lab, monkeypatch, code, records, words):

@@ -89,10 +89,10 @@ def test_lines_fit_and_their_commands_run(run, calls, monkeypatch):  # noqa: F81
     name = "test_" + "long_" * 14 + "name"
     output = run(MARKED.replace("test_a", name), "--flavour=a b", "-rN")
     lines = output[output.index("\nreplay") + 1:].splitlines()
-    assert max(map(len, lines)) <= 80 and f"--orrery-seed {SEED}" in output and "F-12345678" in output, output
+    assert max(map(len, lines)) <= 80 and f"--orrery-replay {SEED}" in output and "F-12345678" in output, output
     assert "\nin shop at last\n" in output, output
     replay = re.search(r"^replay +((.*\\\n)*.*)", output, re.M)[1]
-    assert words_of(replay) == ["pytest", f"test_shop.py::{name}", "--flavour=a b", "--orrery-seed", SEED]
+    assert words_of(replay) == ["pytest", f"test_shop.py::{name}", "--flavour=a b", "--orrery-replay", SEED]
     odd = ["pytest", "a.py::b[it's $odd " * 12 + "]", "-x"]
     assert words_of(command("", odd)) == odd and max(map(len, command("", odd).splitlines())) <= 80
 
@@ -140,7 +140,7 @@ def test_loss(cluster, ask):
     cluster.wait_until_healed()
     assert ask() == "1"
 """, "--orrery-seed=1", "--orrery-capsule", "--orrery-for=1s", "--orrery-jobs=1")
-    assert "test_loss --orrery-seed 0x1" in (tmp_path / re.search("^report +(.*)", output, re.M)[1]).read_text()
+    assert "test_loss --orrery-replay 0x1" in (tmp_path / re.search("^report +(.*)", output, re.M)[1]).read_text()
     capsule = re.search("^capsule git add (.*)", output, re.M)[1]
     assert not re.search('"/', (tmp_path / capsule).read_text())
     other = tmp_path_factory.mktemp("checkout") / "elsewhere"

@@ -151,7 +151,7 @@ def test_the_plugin_keeps_its_mark_options_and_verdicts(stored, shipped, package
     stored.write("test_verdicts.py", VERDICTS)
     output = run("--orrery-runs=1", "--orrery-seed-from=1", "-k", selection)
     assert f"= 2 failed, {passes} passed" in output and "the cluster did not start" in output, output
-    seed = re.search(r"::test_fails .*?--orrery-seed (\w+)", output, re.S)[1]
+    seed = re.search(r"::test_fails .*?--orrery-(?:seed|replay) (\w+)", output, re.S)[1]
     output = run("test_verdicts.py", "--orrery-seed", seed)
     assert "= 2 failed" in output and "the cluster did not start" in output, output
     assert f"seed {int(seed, 0)} with {shipped if package == 'released' else sys.prefix}" in output, output

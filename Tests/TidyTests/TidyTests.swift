@@ -85,7 +85,8 @@ struct TidyTests {
   @Test func `no module is imported for the package alone`() {
     // No module specialises their code.
     let exempt: Set<String> = Self.supervision.union([
-      "OrreryConcurrency", "OrreryTesting", "OrreryDrivers", "OrreryServers", "OrreryImport", "OrreryRunners", "Reporting",
+      "OrreryConcurrency", "OrreryTesting", "OrreryDrivers", "OrreryServers", "OrreryImport",
+      "OrreryRunners", "Reporting",
       "OrreryServerStories", "OrreryWorkers",
     ])
     for file in Repository.sources where !exempt.contains(file.module) {

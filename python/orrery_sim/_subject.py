@@ -55,7 +55,7 @@ class Subject:
         if self.is_ordinary:
             options.append(f"--orrery-scenario={written}" if written else "--orrery-all")
         self.pytest = ["pytest", self.config.cwd_relative_nodeid(node_id), *options]
-        self.replay = [*self.pytest, "--orrery-seed"]
+        self.replay = [*self.pytest, "--orrery-replay"]
 
     @staticmethod
     def of(item: pytest.Item) -> Subject:

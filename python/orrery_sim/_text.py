@@ -29,7 +29,7 @@ def command(label: str, words: Iterable[str]) -> str:
         else:
             # An option stays with its value.
             head, _, last = lines[-1].rpartition(" ")
-            moves = last == "--orrery-seed"
+            moves = last == "--orrery-replay"
             lines[-1] = (head if moves else lines[-1]) + " \\"
             lines += _pieces(word, indent + last + " " if moves else indent)
     return "\n".join(lines)

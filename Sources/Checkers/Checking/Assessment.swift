@@ -100,6 +100,8 @@ public struct Anomaly: Hashable, Sendable {
   ///
   /// A report that draws the cycle prints this in place of the whole text.
   package var gist: String?
+  /// Further values or jobs that `text` lists as having the same anomaly; nil if it lists none.
+  package var otherData: [String]?
   /// The structure from which `text` was rendered; nil if the text was given as a plain string.
   private var storedStructure: StructuredText?
 

@@ -34,6 +34,8 @@ package struct FindingSubject: Codable, Hashable, Sendable {
   package var operation: String?
   /// The value or job that the anomaly concerns, as the history spells it.
   package var datum: String?
+  /// Further values or jobs that the finding lists as having the same anomaly; nil if it lists none.
+  package var otherData: [String]?
   /// Whether a test program or a driver stopped making progress without a known cycle of locks.
   package var isHang: Bool = false
   /// Whether something failed to happen, so that the cause lies at the last success and not at the end of the run.
@@ -61,6 +63,9 @@ package struct FindingSubject: Codable, Hashable, Sendable {
     get { nodeIndex.map { NodeID($0) } }
     set { nodeIndex = newValue?.denseIndex }
   }
+
+  /// The node that failed; nil for an anomaly of the history, whose client only happened to see it.
+  package var failedNode: NodeID? { anomaly == nil && operation == nil ? node : nil }
 
   /// The error of the failed test or test program, without the values that differ between seeds.
   package var error: String? { test?.error ?? lastError }

@@ -80,7 +80,7 @@ struct CapturedRun {
   var events: ChunkedLog<TraceEvent> { record.recorder.events }
   var end: Moment { events.last?.end ?? .boot }
   /// Whether the finding is that a value or a job took effect twice.
-  var isAboutDuplicate: Bool { record.outcome.finding?.kind.hasSuffix("duplicated") == true }
+  var isAboutDuplicate: Bool { record.outcome.finding?.subject?.anomaly == "duplicated" }
 
   func isServer(_ node: Int) -> Bool { node < record.world.cluster.serverCount }
 

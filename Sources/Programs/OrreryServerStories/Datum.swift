@@ -63,8 +63,7 @@ struct Datum {
     else { return nil }
     if evidence.explanation != nil { return run.record.missedWrite.map { run.calls[$0.position] } }
     let told: [CapturedRun.Call] = run.record.toldOperations.map { run.calls[$0.position] }
-    let named: Int64? = evidence.detail.text.split(separator: " ").lazy.compactMap { Int64($0) }
-      .first
+    let named: Int64? = run.record.outcome.finding?.subject?.datum.flatMap { Int64($0) }
     return told.first { Operation.addingFunctions.contains($0.function) && $0.hasSucceeded }
       ?? run.calls.first {
         Operation.addingFunctions.contains($0.function)

@@ -48,14 +48,9 @@ struct Failure {
   ///
   /// `calls` are the operations that show the violation, and `end` is when it showed.
   init(in run: CapturedRun, shownBy calls: [CapturedRun.Call], until end: Moment) {
-    let (property, kind): (String, String) = (
-      run.record.outcome.finding?.property ?? "", run.record.outcome.finding?.kind ?? ""
-    )
-    isLiveness =
-      ["serves-again", "schedule-runs", "leader-elected"].contains(property)
-      || ["stalled", "late"].contains(kind) || kind.hasSuffix("not ready again")
-      || property == "test-passes" && kind.contains(" hung") && !kind.contains("failed the test")
-    test = run.capture.failedTests.last { property == "test-passes" && kind.hasSuffix($0.kind) }
+    let subject: FindingSubject? = run.record.outcome.finding?.subject
+    isLiveness = subject?.isSilence == true
+    test = run.capture.failedTests.last { $0.kind == subject?.test?.symptom }
     nodes = test.map { [$0.node] } ?? Self.nodes(in: run, of: calls)
     period =
       test?.span.map { $0.lowerBound.instant...$0.upperBound.instant } ?? .start...end.instant
@@ -78,19 +73,18 @@ struct Failure {
       let workers: Set<Int> = Set(run.calls.filter { $0.function == "start" }.map(\.node))
       return all.filter { workers.isEmpty ? run.isServer($0) : workers.contains($0) }
     }
-    let words: [Substring] = (run.record.evidence?.detail.text ?? "").prefix { $0 != ";" }
-      .split { !$0.isLetter && !$0.isNumber }
-    let named: [Int] = all.filter { words.contains("\(NodeID($0))"[...]) }
-    let first: [Int] = named.filter { words.first == "\(NodeID($0))"[...] }
-    guard !calls.isEmpty || first.isEmpty else { return first }
+    let failed: Int? = run.record.outcome.finding?.subject?.failedNode?.denseIndex
+    if let failed, calls.isEmpty { return [failed] }
+    let named: [Subject] = run.record.evidence?.detail.subjects ?? []
     return all.filter { node in
-      named.contains(node) || calls.contains { $0.node == node && $0.function != "run-ends" }
+      node == failed || named.contains(NodeID(node).subject)
+        || calls.contains { $0.node == node && $0.function != "run-ends" }
     }
   }
 
   /// The operation of a node that began closest to the time at which its driver was found to hang.
   private static func hungCall(of node: Int, in run: CapturedRun) -> CapturedRun.Call? {
-    guard run.record.outcome.finding?.kind.contains(" hung") == true,
+    guard run.record.outcome.finding?.subject?.isHang == true,
       let time = run.capture.hangs.first(where: { $0.node == node })?.since
     else { return nil }
     // That is by the node's own clock, which may have drifted.

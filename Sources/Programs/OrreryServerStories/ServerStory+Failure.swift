@@ -8,8 +8,6 @@ import Terminal
 
 /// The steps about the failure itself: the last success, the failed requests, exits, and what is left waiting.
 extension ServerStory {
-  /// How many first words tell the kind of a request: its verb, and its key or path.
-  private static let kindWords: Int = 2
   /// How many of the last requests of a hung operation or a failed test are shown.
   private static let lastRequests: Int = 2
   /// A program that exits within this time after a named fault is taken to have exited because of it.
@@ -202,7 +200,7 @@ extension ServerStory {
     var kinds: [String: (count: Int, last: CapturedMessage)] = [:]
     for request in run.requests[node] where request.role == .ordinary {
       let verb: String = Highlights.template(
-        of: request.text.split(separator: " ").prefix(Self.kindWords).joined(separator: " "))
+        of: [request.operation, request.key].compactMap(\.self).joined(separator: " "))
       kinds[verb] = ((kinds[verb]?.count ?? 0) + 1, request)
     }
     let start: Instant = min(

@@ -204,6 +204,7 @@ extension FindingSubject {
     self.init(clauses: [statement])
     self.anomaly = anomaly?.name
     datum = anomaly?.subjects.value
+    otherData = anomaly?.otherData
     isSilence =
       Self.silentProperties.contains(property) || Self.silentAnomalies.contains(anomaly?.name ?? "")
   }

@@ -56,7 +56,7 @@ public struct CampaignReview {
     let untested: [String] = ReachReport(self).sentences
     guard result.groups.isEmpty else { return untested }
     let races: String =
-      "races between system calls were not explored; set system.options.preemption to true"
+      "races between system calls were not explored; set system.options.preemption to full"
     return untested + (skipsRaces ? [races] : []) + bootShortages
   }
 

@@ -50,7 +50,7 @@ struct PluginReference {
     // The plugin ends the options with `-c FILE`, a configuration file that pytest finds by itself.
     let options: ArraySlice<String> = arguments[Argument.firstOption...]
       .dropLast(arguments.dropLast().last == "-c" ? 2 : 0)
-    let replay: [String] = seed.map { ["--orrery-seed", String($0)] } ?? []
+    let replay: [String] = seed.map { ["--orrery-replay", String($0)] } ?? []
     return (["pytest", "\(file)::\(arguments[Argument.test])"] + options + replay)
       .map { ShellWord($0).description }.joined(separator: " ")
   }

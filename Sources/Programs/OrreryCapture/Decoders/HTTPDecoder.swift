@@ -23,7 +23,7 @@ struct HTTPDecoder: WireDecoder {
     let method: String = words[0].printable
     let target: String = words[1].printable
     guard let body = body(framedBy: framer, from: &cursor, of: side) else { return nil }
-    return Decoded(Self.text("\(method) \(target)", with: body))
+    return Decoded(Self.text("\(method) \(target)", with: body), operation: method, key: target)
   }
 
   /// Decodes the rest of a response whose head `framer` has read.

@@ -140,13 +140,15 @@ extension Anomaly {
   fileprivate init?(_ name: String, of jobs: [Job], saying rest: (Job) -> String) {
     guard let job = jobs.first else { return nil }
     let others: ArraySlice<Job> = jobs.dropFirst()
+    let mostListed: Int = 5
+    let listed: [String] = others.prefix(mostListed).map { "\($0.number)" }
     let names: [String] =
-      others.prefix(5).map { "\($0.number)" }
-      + (others.count > 5 ? ["\(others.count - 5) more"] : [])
+      listed + (others.count > mostListed ? ["\(others.count - mostListed) more"] : [])
     let likewise: String =
       names.isEmpty ? "" : "; likewise job\(names.count > 1 ? "s" : "") \(Sentence.list(names))"
     self.init(
       name, key: .integer(job.number), operations: job.operations,
       text: job.biography + rest(job) + likewise, about: [Subject("key", name: job.number)])
+    otherData = listed.isEmpty ? nil : listed
   }
 }

@@ -7,16 +7,12 @@ import Simulation
 
 /// What a failing node does with its connections after the fault, and what it no longer does.
 struct ClientConduct: Mechanism {
-  /// How many first words may be the verb; a decoder may put a channel or an ID before it.
-  private static let verbWords: Int = 2
   /// For how many failing servers the last requests are listed.
   private static let mostNodes: Int = 2
   /// How many requests are listed below one fact.
   private static let mostExamples: Int = 3
   /// How many different replies to a reconnecting client are listed.
   private static let mostGreetings: Int = 2
-  /// How many characters at the beginning of a request are searched for its verb.
-  private static let verbLength: Int = 60
   /// How often a refusal or a request must occur to count as a pattern, and not as an accident.
   private static let fewestRepeats: Int = 3
   /// How many of the last connections or requests are examined, which bounds the work for a long retry loop.
@@ -76,11 +72,7 @@ struct ClientConduct: Mechanism {
   /// The fact that a node subscribed on a connection that has since ended, and never subscribed again.
   private func lostSubscription(of node: Int) -> Story.Link? {
     let all: [CapturedMessage] = run.requests[node].filter { request in
-      request.sent < end
-        && request.text.prefix(Self.verbLength).lowercased().split(separator: " ").prefix(
-          Self.verbWords
-        )
-        .contains { Self.subscriptions.contains(String($0)) }
+      request.sent < end && Self.subscriptions.contains(request.operation?.lowercased() ?? "")
     }
     guard let last = all.last, !all.contains(where: { isOpen(run.capture.flows[$0.flow]) }),
       let close = run.capture.flows[last.flow].history.end?.moment

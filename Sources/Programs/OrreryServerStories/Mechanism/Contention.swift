@@ -46,7 +46,7 @@ struct Contention: Mechanism {
       events += [origin, request].map { ($0.sent, story.words(for: $0)) }
       let next: CapturedMessage? = self.wait(
         among: run.requests[origin.sender].filter { origin.sent < $0.sent && $0.sent < end })
-      wait = isUnread || next?.isWatch != true ? nil : next
+      wait = isUnread || next?.setsWatch != true ? nil : next
       if wait == nil { events += followUp(of: origin) }
     }
     guard !chain.isEmpty else { return [] }
@@ -59,7 +59,7 @@ struct Contention: Mechanism {
 
   /// Whether a failed test had been watching a key for so long that it probably ran into a timeout.
   private func hasTimedOut(_ node: Int) -> Bool {
-    guard story.calls.isEmpty, let watch = run.requests[node].last(where: \.isWatch) else {
+    guard story.calls.isEmpty, let watch = run.requests[node].last(where: \.setsWatch) else {
       return false
     }
     return watch.sent.instant + Self.longWatch < story.end.instant
@@ -68,7 +68,7 @@ struct Contention: Mechanism {
   /// The request by which a client waits: its last answered watch, a recent listing of a lock, or its last request with
   /// a key.
   private func wait(among requests: [CapturedMessage]) -> CapturedMessage? {
-    requests.last { $0.isWatch && $0.reply?.received != nil } ?? requests.suffix(
+    requests.last { $0.setsWatch && $0.reply?.received != nil } ?? requests.suffix(
       Self.recentRequests
     ).last {
       $0.firstChild != nil
@@ -85,11 +85,12 @@ struct Contention: Mechanism {
     let mentions: [CapturedMessage] = run.capture.messages.filter {
       $0.sent < request.sent && $0.bytes.place(of: bytes) != nil
     }
-    if let first = mentions.first, !first.isRequest, request.isWatch || request.firstChild != nil {
+    if let first = mentions.first, !first.isRequest, request.setsWatch || request.firstChild != nil
+    {
       // A server may list a name before its reply to the creator has left, and that may never leave.
-      return mentions.first { $0.request != nil && $0.text.hasSuffix("/" + name) }?.request
+      return mentions.first { $0.request != nil && $0.key?.hasSuffix("/" + name) == true }?.request
     }
-    guard !request.text.contains(" /"),
+    guard request.key?.hasPrefix("/") != true,
       run.calls.contains(where: { ["acquire", "inc", "lead"].contains($0.function) })
     else {
       return nil
@@ -107,22 +108,22 @@ struct Contention: Mechanism {
 }
 
 extension CapturedMessage {
-  /// Whether the request sets a ZooKeeper watch.
-  fileprivate var isWatch: Bool { text.hasSuffix(" watch") }
-
   /// For a ZooKeeper listing, the oldest child in its reply.
   ///
   /// That znode holds the lock which the other clients poll.
   fileprivate var firstChild: Substring? {
-    guard text.hasPrefix("getChildren ") else { return nil }
-    return reply?.text.split(separator: " ").dropFirst(2).first
+    operation == "getChildren" ? reply?.key.map { $0[...] } : nil
   }
 
   /// The key that the request is about, or the last part of its path; nil if the request is not decoded.
   fileprivate var subject: Substring? {
     guard role == .ordinary else { return nil }
-    let words: [Substring] = text.prefix(400).split(separator: " ")
-    let key: Substring? = words.first { $0.hasPrefix("/") } ?? words.dropFirst().first
-    return key?.split { "/,".contains($0) }.last.flatMap { $0.count > 3 ? $0 : nil }
+    // A call of gRPC has its path as its operation.
+    let name: String? = operation?.hasPrefix("/") == true ? operation : key
+    // A shorter name would be found by chance in the bytes of other messages.
+    let fewestCharacters: Int = 4
+    return name?.split { "/,".contains($0) }.last.flatMap {
+      $0.count >= fewestCharacters ? $0 : nil
+    }
   }
 }

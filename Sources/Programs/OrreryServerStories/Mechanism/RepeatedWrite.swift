@@ -89,16 +89,13 @@ struct RepeatedWrite {
 }
 
 extension CapturedMessage {
-  /// No verb of interest is longer, so the rest of a message need not be converted.
-  private static let verbLength: Int = 16
-
   /// The last run of digits in the message, which is usually the ID of what the message is about.
   var lastNumber: [UInt8]? {
     text.utf8.split { !$0.isDigit }.last.map(Array.init)
   }
 
-  /// The first word of the message, in upper case.
+  /// The first word of the message's operation, in upper case.
   fileprivate var verb: Substring {
-    text.prefix(Self.verbLength).uppercased().prefix(while: \.isLetter)
+    (operation ?? "").uppercased().prefix(while: \.isLetter)
   }
 }

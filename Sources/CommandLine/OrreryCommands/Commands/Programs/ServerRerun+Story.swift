@@ -94,15 +94,12 @@ extension Outcome {
   /// One kind of violation has many causes, so the run must also fail at the same node, or lose the same datum.
   fileprivate func shows(_ wanted: Finding) -> Bool? {
     guard verdict != .unknown else { return nil }
-    let numbers = { (finding: Finding) -> [Int] in
-      finding.detail.split { " ,;".contains($0) }.compactMap { Int($0) }
-    }
-    let datum: Int? = wanted.kind == "lost" ? numbers(wanted).first : nil
-    let head: Substring = wanted.detail.prefix { $0 != " " }
-    let node: String = head.first == "n" && Int(head.dropFirst()) != nil ? "\(head) " : ""
+    let datum: String? = wanted.subject?.anomaly == "lost" ? wanted.subject?.datum : nil
+    let node: NodeID? = wanted.subject?.failedNode
     return findings.contains { finding in
-      finding.shows(wanted.property, by: wanted.kind) && finding.detail.hasPrefix(node)
-        && datum.map(numbers(finding).contains) != false
+      let data: [String?] = [finding.subject?.datum] + (finding.subject?.otherData ?? [])
+      return finding.shows(wanted.property, by: wanted.kind)
+        && (node == nil || finding.subject?.node == node) && (datum == nil || data.contains(datum))
     }
   }
 }
