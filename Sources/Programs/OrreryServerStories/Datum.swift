@@ -1,3 +1,4 @@
+import ProtocolKit
 import Reporting
 import Checking
 import Determinism
