@@ -1,3 +1,5 @@
+import OrreryWorkers
+import ProtocolKit
 import Determinism
 import OrreryServerStories
 import Terminal
