@@ -118,6 +118,8 @@ struct MessageFieldTests: WirePlayer {
   /// The lengths of a complete prefix code satisfy Kraft's inequality with equality.
   @Test func `the lengths of the Huffman codes make a complete code`() {
     #expect(HPACK.huffmanCodeLengths.count == 257)
-    #expect(HPACK.huffmanCodeLengths.map { 1 << (30 - $0) }.reduce(0, +) == 1 << 30)
+    let whole: Int = 1 << 30
+    let shares: [Int] = HPACK.huffmanCodeLengths.map { whole >> $0 }
+    #expect(shares.reduce(0, +) == whole)
   }
 }
