@@ -4,9 +4,10 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// The bytecode of a program's modules, which depends only on the interpreter, the path and the source.
+/// Supplies the compiled bytecode (`.pyc`) of the Python modules that a supervised program imports.
 ///
-/// It comes from this process's memory, from the `ResultCache`, or else from a `PythonCompiler`.
+/// Bytecode depends only on the interpreter, the path and the source. It comes from this process's memory, from the
+/// `ResultCache`, or else from a `PythonCompiler`.
 final class BytecodeStore {
   private static let mostKeptBytes: Int = 64 << 20
   private static let kept: Mutex<(code: [String: [UInt8]], size: Int)> = Mutex(([:], 0))
@@ -14,15 +15,15 @@ final class BytecodeStore {
   private static let script: UInt64 = checksum(
     of: Array(String(cString: orrery_compiler_script()).utf8))
 
-  /// Where the program has found packages, so that a compiler finds pytest and what that needs.
+  /// The folders from which the program has imported packages, in which a compiler finds pytest and its dependencies.
   private var packageFolders: [String] = []
-  /// By interpreter and suffix; nil for one that has failed.
+  /// The compiler processes, by interpreter and `.pyc` suffix; the value is nil for a compiler that has failed.
   private var compilers: [String: PythonCompiler?] = [:]
 
-  /// Call before a fork of this process.
+  /// Ends the running compiler processes; call it before this process forks.
   func stopCompilers() { compilers = compilers.filter { $0.value == nil } }
 
-  /// Call for each module that the program imports.
+  /// Remembers the package folder of an imported source file; call it for each module that the program imports.
   func noteImport(of source: String) {
     guard source.hasSuffix("/__init__.py"), case let package = FileTree.folder(of: source),
       case let folder = FileTree.folder(of: package),
@@ -32,7 +33,10 @@ final class BytecodeStore {
     packageFolders.append(folder)
   }
 
-  /// As from `PythonCompiler`; nil also if the caller is not the program `python`.
+  /// Returns the `.pyc` of a Python source, without timestamps; it is empty if the source has an error.
+  ///
+  /// `suffix` is the end of the `.pyc` file's name, from `.cpython` on. The result is nil if no compiler works, or if
+  /// the calling process is not a `python` that existed before the run.
   func bytecode(of source: [UInt8], at path: String, suffix: String, in call: CallContext)
     -> [UInt8]?
   {
@@ -63,7 +67,9 @@ final class BytecodeStore {
     orrery_checksum_of(bytes, UInt(bytes.count))
   }
 
-  /// The checksums of the program and its `libpython`; nil if the run has made it, since it will run unsupervised.
+  /// Identifies the calling Python interpreter by the checksums of its executable and its `libpython`.
+  ///
+  /// It is nil for any other program, and for an executable that the run has made, since a compiler runs unsupervised.
   private static func interpreter(of call: CallContext) -> String? {
     guard let path = FileTree.link(at: "/proc/\(call.thread.identifier)/exe"),
       path.dropFirst(FileTree.folder(of: path).count).hasPrefix("/python"),

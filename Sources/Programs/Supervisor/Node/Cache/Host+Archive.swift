@@ -5,16 +5,21 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// A node's files as records: all that `install(filesOf:)` takes over, and its folder of reports.
+/// Saves a node's files in a cache entry and restores them: all that `install(filesOf:)` copies, and `/orrery/out`.
 extension Host {
   private typealias Entry = (head: [String], real: String, status: stat)
 
-  /// Empty if there is no layer to be had.
+  /// The real folders to archive: the writable overlay, the working directory, the disk's other folders and the output.
+  ///
+  /// The list is empty if the overlay cannot be created.
   private var trees: [String] {
     (try? files.ownLayer()).map { [$0.files, disk.root, files.volumes, annex + "/out"] } ?? []
   }
 
-  /// A head has the tree, the mode, the size, the mark, the opacity, the path, and the target of a link.
+  /// The files, folders and links to archive, each with its header record, its real path and its status.
+  ///
+  /// A header has the index in `trees`, the mode, the size, the `OwnerMark`, the overlay's opaque flag, the path, and
+  /// the target of a link.
   private var archivedEntries: [Entry] {
     var all: [Entry] = []
     for (tree, root) in trees.enumerated() {
@@ -44,7 +49,9 @@ extension Host {
     return digest
   }
 
-  /// Each list ends with an empty record.
+  /// Writes the node's files and then their extended attributes to an archive; returns whether that succeeded.
+  ///
+  /// An empty record ends each list: the extents of one file, the files, and the attributes.
   func archive(into archive: RecordFile) -> Bool {
     for (head, real, status) in archivedEntries {
       guard archive.append(texts: head) else { return false }
@@ -66,7 +73,7 @@ extension Host {
     return archive.append(texts: [])
   }
 
-  /// False if the archive is damaged.
+  /// Replaces the node's files by those that `archive(into:)` has written; returns false if the archive is damaged.
   func install(from archive: RecordFile) -> Bool {
     guard replaceFiles(by: { unpack(archive) }) else { return false }
     while let head = archive.nextTexts() {

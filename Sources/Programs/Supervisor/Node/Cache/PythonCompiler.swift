@@ -3,19 +3,21 @@ import CSupervisor
 import OrreryLinux
 import OrreryPlatform
 
-/// A process with `compiler.py`, in a node's namespaces but not supervised, so that the run cannot tell of it.
+/// A helper process that compiles Python modules to bytecode with the script `compiler.py`.
+///
+/// It runs in a node's namespaces but is not supervised, so the simulated run cannot notice it.
 final class PythonCompiler {
-  /// Those that an interpreter needs to find its own files.
+  /// The environment variables that a Python interpreter needs to find its own files.
   private static let variables: [String] = ["PYTHONHOME", "LD_LIBRARY_PATH"]
   private static let patience: timeval = timeval(tv_sec: 300, tv_usec: 0)
   private static let largestAnswer: Int = 1 << 28
-  /// `ADDR_NO_RANDOMIZE`.
+  /// The `personality` flag `ADDR_NO_RANDOMIZE`, which turns address space randomization off.
   private static let fixedAddresses: Int = 0x4_0000
 
   private let socket: Descriptor
   private let identifier: pid_t
 
-  /// It runs the program of a process.
+  /// Starts a compiler with the same Python executable and namespaces as a running process; nil if that fails.
   init?(like process: pid_t, on host: Host, arguments: [String]) {
     guard let program = FileTree.link(at: "/proc/\(process)/exe"),
       let (ours, theirs) = try? Descriptor.socketPair(),
@@ -49,7 +51,7 @@ final class PythonCompiler {
     while Reaper.report(of: -identifier) != nil {}
   }
 
-  /// A `.pyc` without times; empty if the source has an error, and nil if this process is of no use.
+  /// Compiles a source to a `.pyc` without timestamps; empty if the source has an error, and nil if the compiler fails.
   func compile(_ source: [UInt8], at path: String) -> [UInt8]? {
     let name: [UInt8] = FileName.bytes(of: path).dropLast().map(UInt8.init(truncatingIfNeeded:))
     var rest: ArraySlice<UInt8> = (Array("\(name.count) \(source.count)\n".utf8) + name + source)[

@@ -7,9 +7,9 @@ import OrreryPlatform
 ///
 /// It is written or read once, from start to end. A damaged or truncated record reads as the end of the file.
 final class RecordFile {
-  /// The first bytes of the file; entries of older versions begin with a random number, and so are misses.
+  /// The magic number at the start of the file; an entry that begins otherwise is a cache miss.
   private static let magic: [UInt8] = Array("orrery1\n".utf8)
-  /// The bytes of a record's size and checksum, which are two 64-bit words.
+  /// The length in bytes of a record's header, which has its size and its checksum as two 64-bit words.
   private static let headerSize: UInt64 = 16
 
   private let file: Descriptor
@@ -56,7 +56,7 @@ final class RecordFile {
     next().flatMap { try? JSONDecoder().decode([String].self, from: Data($0)) }
   }
 
-  /// The checksum of a record includes its offset, so that neither a moved record nor a run of zeros is valid.
+  /// Returns a record's checksum, which includes its offset so that neither a moved record nor a run of zeros is valid.
   private static func checksum(of bytes: [UInt8], at offset: Int) -> UInt64 {
     orrery_checksum_of(bytes, UInt(bytes.count)) ^ UInt64(offset)
   }

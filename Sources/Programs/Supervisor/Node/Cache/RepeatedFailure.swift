@@ -1,10 +1,12 @@
-/// The digest with which a seed has failed twice in a row, as the `ResultCache` remembers it.
+/// A cache entry with the digest (the hash of all events) with which a seed has failed twice in a row.
 ///
 /// A later run with that digest is a repetition too, so it needs no rerun to show that it replays.
 package struct RepeatedFailure {
   private let key: String
 
-  /// A wrong match costs no more than the recording of one run, so the name of the run is key enough.
+  /// Finds the entry for a run's name, such as `scenario@seed`.
+  ///
+  /// The name is key enough, since a wrong match costs no more than the recording of one run.
   package init(ofRun name: String) {
     key = name
   }

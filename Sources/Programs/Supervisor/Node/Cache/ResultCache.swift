@@ -3,16 +3,16 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// The user's private folder of results that are costly to make again; it only ever saves time.
+/// The user's private on-disk cache of results that are costly to make again; it only ever saves time.
 final class ResultCache: Sendable {
-  /// Nil if it is switched off, or if there is no folder that is ours.
+  /// The cache of this process; nil if `ORRERY_CACHE_MIB` is zero, or if there is no cache folder that the user owns.
   static let shared: ResultCache? = ResultCache()
   private static let blockSize: Int = 4_096
 
   let folder: String
-  /// The most bytes of all its files.
+  /// The most bytes that the cache's files may take together.
   let limit: Int
-  /// What this process may add before it looks at the whole folder again.
+  /// How many more bytes this process may add before it measures the whole folder again.
   private let credit: Atomic<Int> = Atomic(0)
 
   private init?() {
@@ -25,7 +25,7 @@ final class ResultCache: Sendable {
     else { return nil }
   }
 
-  /// Call after a file was added; removes those that were used longest ago until the rest fits.
+  /// Accounts for a file that was just added, and evicts the least recently used files if the cache exceeds its limit.
   func noteWrite(of size: Int) {
     guard credit.subtract(size + Self.blockSize, ordering: .relaxed).newValue < 0 else { return }
     var files: [(path: String, size: Int, time: (Int, Int))] = []

@@ -4,12 +4,13 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// The paths that a setup command has looked at, with what each was before the command began.
+/// The paths that a node's setup command has looked at, each with a fingerprint of its state before the command began.
 ///
-/// That is told by a witness: a node like the command's, whose program is started but never runs. So it takes no rule
-/// about mounts, layers and images to check them later, and what the command has made itself is simply missing.
+/// The fingerprints come from a witness: a second node like the command's, whose program is started but never runs. So
+/// checking them later takes no rule about mounts, layers and images, and what the command has made itself is simply
+/// missing.
 final class SetupInputs {
-  /// The first character of an input, which the path follows.
+  /// How the command has used a path; an input is recorded as this character followed by the path.
   private enum Use: Character {
     case status = "s"
     case content = "c"
@@ -20,9 +21,9 @@ final class SetupInputs {
     "stat", "lstat", "newfstatat", "statfs", "access", "faccessat", "faccessat2", "readlink",
     "readlinkat", "chdir", "getdents64",
   ]
-  /// An installed file beyond this size is told by its inode and times, and not read.
+  /// The size above which an installed file is not read, but fingerprinted by its inode, size and ctime.
   private static let largestRead: Int = 1 << 20
-  /// As many as Linux follows.
+  /// The longest chain of interpreters that is followed from a program, which is as long as Linux allows.
   private static let mostInterpreters: Int = 5
 
   let witness: Host
@@ -32,7 +33,7 @@ final class SetupInputs {
 
   init(witness: Host) { self.witness = witness }
 
-  /// Call before the kernel executes a call with this location.
+  /// Records a system call's path, which may be relative to a descriptor; call it before the kernel executes that call.
   func note(_ text: String, from descriptor: Int32, follows: Bool, in call: CallContext) {
     let isExec: Bool = call.name.hasPrefix("execve")
     // What has been opened is known already.
@@ -44,7 +45,8 @@ final class SetupInputs {
     note(path, as: use, follows: follows, in: call)
   }
 
-  /// Linux opens the interpreters of scripts and of ELF files by itself.
+  /// Records an executed program and its interpreters (`#!` or the ELF loader), which Linux opens without a system
+  /// call.
   func note(program: String, in call: CallContext) {
     var next: String? = program
     for _ in 0...Self.mostInterpreters {
@@ -55,7 +57,7 @@ final class SetupInputs {
     }
   }
 
-  /// Returns where the path ends.
+  /// Records a path and the entries through which it is resolved, and returns the resolved path.
   @discardableResult
   private func note(_ path: String, as use: Use, follows: Bool, in call: CallContext) -> String? {
     let end: String? = call.kernel.view.resolve(path, follows: follows, in: call) {
@@ -65,6 +67,8 @@ final class SetupInputs {
     return end
   }
 
+  /// Records a resolved path with its fingerprint, unless it lies on the node's disk or in `/proc`, `/sys` or `/dev`.
+  ///
   /// The disk is compared as a whole, and the kernel's folders are simulated.
   private func add(_ path: String, as use: Use) {
     guard witness.layout.name(onDisk: path) == nil,
@@ -75,7 +79,7 @@ final class SetupInputs {
     fingerprints.append(fingerprint(of: input))
   }
 
-  /// Whether some inputs are now as they were.
+  /// Whether each of some recorded inputs still has its recorded fingerprint on the witness node.
   func confirms(_ paths: [String], _ fingerprints: [String]) -> Bool {
     paths.elementsEqual(fingerprints) { fingerprint(of: $0) == $1 }
   }
@@ -128,7 +132,9 @@ final class SetupInputs {
 }
 
 extension Host {
-  /// Stands for a call of its program, which has just been started.
+  /// A call context for the first thread of the node's newly started program, in which to resolve paths as it would.
+  ///
+  /// It is nil if no program has been started.
   var firstCall: CallContext? {
     guard let kernel = program?.kernel, let thread = kernel.table.threads.first else { return nil }
     return CallContext(thread: thread, kernel: kernel)

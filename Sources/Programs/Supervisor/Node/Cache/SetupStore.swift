@@ -4,12 +4,13 @@ import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
-/// Keeps the result of one recipe in the `ResultCache`, with the inputs on which it depends.
+/// Keeps the result of one node's setup command in the `ResultCache`, with the inputs on which it depends.
 ///
-/// The records are the origin, the paths and the fingerprints of the inputs, the lists of the report, and the files.
+/// The entry's records are the node's initial state (its origin), the paths and the fingerprints of the inputs, the
+/// lists of the report, and the files. The report has the command's checksum, refused calls, assertions and log.
 final class SetupStore {
   private static let reportLength: Int = 4
-  /// What of this machine reaches a node besides its files.
+  /// The properties of the real machine, other than its files, that affect a node: the user ID and the resource limits.
   private static let machine: String = "\(geteuid()) \(ServerEnvironment.limits)"
 
   private let recipe: SetupResult.Recipe
@@ -18,7 +19,7 @@ final class SetupStore {
   private var inputs: SetupInputs?
   private var kernel: SimulatedKernel?
 
-  /// Nil without a cache.
+  /// Finds the cache entry for a setup command; nil if there is no cache.
   init?(for recipe: SetupResult.Recipe) {
     // A setup sees only the names of the other nodes.
     var plan: HostPlan = recipe.plan
@@ -32,7 +33,9 @@ final class SetupStore {
     (self.recipe, self.entry) = (recipe, entry)
   }
 
-  /// A node with the files of the result, and the report; it waits if another process is making them.
+  /// Returns a node with the cached files, and the command's report; nil if there is no valid entry.
+  ///
+  /// It waits if another process is making them.
   func load(waiting: () -> Void) -> (host: Host, report: [[String]])? {
     let version: FileIdentity? = entry.version
     if let found = read() { return found }
@@ -52,7 +55,7 @@ final class SetupStore {
     return report.count == Self.reportLength && host.install(from: archive) ? (host, report) : nil
   }
 
-  /// What a node begins with, once its files are installed.
+  /// Describes a node's state before its setup command: its installed files, its image, the program and the mocks' CA.
   private func origin(of host: Host) -> [String] {
     let launch: Launch = host.plannedLaunch(of: recipe.command)
     let certificate: [Substring] = FileTree.lines(of: host.annex + "/tls/ca.pem")
@@ -60,7 +63,7 @@ final class SetupStore {
       + [certificate.joined()]
   }
 
-  /// Starts the command, and records from then on what it looks at.
+  /// Starts the setup command on a node, and records from then on which paths it looks at.
   func start(on host: Host) throws(ProgramFailure) {
     origin = origin(of: host)
     let witness: Host? = (try? recipe.makeHost(instruments: Instruments())) as? Host
