@@ -15,7 +15,7 @@ final class ProgramFolder: @unchecked Sendable {
   let path: String
   /// The real folders that hold the programs to which the entries lead.
   private(set) var sources: Set<String> = []
-  /// The entries of `/tmp` into which those programs lead if they are symbolic links themselves.
+  /// The entries of the machine's `/tmp` into which the programs on the user's `PATH` lead, if they are symbolic links.
   private(set) var temporaryEntries: Set<String> = []
   private let directories: WorkingDirectories
 

@@ -1,10 +1,10 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The `PATH` of real servers: one text on every machine, which finds what the user's `PATH` finds.
+/// The `PATH` that real servers get: the same string on every machine, which still finds what the user's `PATH` finds.
 ///
-/// A shell tries each folder in turn and every try takes time, so the user's own text would change a run. The
-/// standard folders come after one more, with the programs that the user's `PATH` finds elsewhere.
+/// A shell tries each folder in turn and every try takes virtual time, so the user's own string would change a run. The
+/// standard folders come after `/orrery/bin`, which has the programs that the user's `PATH` finds elsewhere.
 enum SearchPath {
   static let ownFolder: String = "/orrery/bin"
   static let standardFolders: [String] = [
@@ -25,7 +25,7 @@ enum SearchPath {
     path.lastIndex(of: "/").map { spelling(ofFolder: String(path[..<$0])) + path[$0...] } ?? path
   }
 
-  /// Each name that the user's `PATH` finds elsewhere than the standard folders do, with its paths in order.
+  /// The programs that the user's `PATH` resolves differently from the standard folders, each with its paths in order.
   static func programsElsewhere() -> [(name: String, paths: [String])] {
     let written: [Substring] = UserEnvironment.value(of: "PATH")?.split(separator: ":") ?? []
     // A node has another working directory, and a `/run` of its own.

@@ -3,7 +3,8 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Decides which of the user's environment variables a real server inherits, and how capsules and results record them.
+/// Decides which of the user's environment variables a real server inherits, and how saved runs and results record
+/// them.
 package enum ServerEnvironment {
   /// Where a node sees `~/.local`, under one name whatever the user's home is.
   static let packagesPath: String = "/orrery/local"
@@ -57,9 +58,9 @@ package enum ServerEnvironment {
     ["PATH=\(SearchPath.text)"] + inherited(named: names)
   }
 
-  /// The inherited variables in a form that can be shared in a capsule, without revealing secrets.
+  /// The inherited variables in a form that reveals no secrets, for a capsule (a file that replays a run elsewhere).
   ///
-  /// Any value but a harmless one may be a secret: it gets 16 bits of a checksum, and a likely secret none.
+  /// A value that is not listed in `harmless` may be a secret: it gets 16 bits of a checksum, and a likely secret none.
   package static func record(inheriting names: [String]?) -> [(name: String, text: String)] {
     inherited(named: names).map { entry in
       let name: String = entry.variableName
