@@ -2,7 +2,7 @@ package import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
-/// The test templates and SDK files that a node has at the paths which Antithesis defines.
+/// The test templates and SDK files that a node has at the paths which the Antithesis testing platform defines.
 package struct AntithesisFiles: Sendable {
   /// An executable file in a test template.
   package struct Executable: Sendable {

@@ -19,8 +19,7 @@ package final class ClusterFeed: Sendable {
 
   package init() {}
 
-  /// Posts the status that `describe` returns, but only if one has been asked for; a run calls this at each step of a
-  /// node.
+  /// Posts the status that `describe` returns, but only if `take` has asked for one; call it whenever a node has run.
   package func offer(_ describe: () -> Status) {
     guard board.withLock({ $0.isAsked }) else { return }
     post(describe())
@@ -29,9 +28,9 @@ package final class ClusterFeed: Sendable {
   /// Leaves a status for `take`, such as one that a worker has sent.
   package func post(_ status: Status) { board.withLock { $0 = (false, status) } }
 
-  /// The status that has come since the last call, if any; asks for the next.
+  /// Returns the status that was posted since the last call, if any, and asks for the next.
   ///
-  /// A busy thread may keep its run from describing itself, so it is added to the last status.
+  /// A program's thread that computes for long may keep the run from posting, so it is named after the last status.
   package func take() -> Status? {
     let news: Status? = board.withLock { board in
       board.isAsked = true
@@ -44,6 +43,6 @@ package final class ClusterFeed: Sendable {
     return Status(time: last?.time ?? 0, text: "\(start)\(thread.description) is busy")
   }
 
-  /// Keeps every run from taking another step until some work is done.
+  /// Runs `work` while every run that reports to this feed is blocked at its next `offer`.
   package func holdingRuns(during work: () -> Void) { board.withLock { _ in work() } }
 }

@@ -4,8 +4,9 @@ import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
-/// A container image as one node runs it, with the user, the mounts and the variables that follow from the image and
-/// the role.
+/// A container image as one node runs it, with the user, mounts and variables that the image and the node's role set.
+///
+/// A role is the scenario's configuration for a group of like nodes.
 struct Container {
   /// The folders that Orrery normally provides, but leaves to the container if its image or its mounts have files
   /// there.
@@ -13,7 +14,7 @@ struct Container {
 
   let image: ContainerImage
   let root: RootFolder
-  /// The role's layout, with the image's volumes added and the image's symbolic links resolved in its paths.
+  /// The node's configured layout, with the image's volumes added and the image's symbolic links resolved in its paths.
   private(set) var layout: NodeLayout
   /// The container's volumes: folders on the simulated disk that begin with the image's files, and may lie in each
   /// other.
@@ -22,7 +23,7 @@ struct Container {
   private(set) var directory: String = "/"
   private var home: String = "/"
 
-  /// Prepares an image to run as a user with a role's layout; an empty `user` stands for the image's own.
+  /// Prepares an image to run as a user with the layout that the scenario gives; an empty `user` means the image's own.
   init(of image: ContainerImage, as user: String, with written: NodeLayout) throws(ImageError) {
     self.image = image
     root = RootFolder(image.folder)
@@ -92,7 +93,7 @@ struct Container {
     credentials.supplementary = Set(others + [number]).sorted()
   }
 
-  /// The container's default environment and that of its image, which the variables of its role override.
+  /// The container's default environment and that of its image, which the scenario's variables for the node override.
   func environment(named hostname: String) -> [String] {
     let path: String = SearchPath.standardFolders.joined(separator: ":")
     return ["HOME=\(home)", "HOSTNAME=\(hostname)", "PATH=\(path)", "PYTHONUNBUFFERED=1"]

@@ -1,8 +1,9 @@
 import OrreryDisk
 
-/// What a step did to a node's disk, and what a power loss right after it could take.
+/// What a node did to its disk in one step (its execution at one virtual instant), and what a power loss then could
+/// undo.
 package struct DiskActivity: Hashable, Sendable {
-  /// A hash of the step's last disk operation, equal for its repetitions; nil if the step changed and synced nothing.
+  /// A hash of the node's last disk operation, equal for its repetitions; nil if the node changed and synced nothing.
   ///
   /// The beginning and the end of a sync are two operations.
   package var signature: UInt64?
@@ -15,7 +16,7 @@ package struct DiskActivity: Hashable, Sendable {
   package var hasUncommittedName: Bool = false
   /// Whether a power loss could tear a write: an unsynced overwrite spans sectors, and no append is unsynced.
   package var canTear: Bool = false
-  /// Whether a call of the step has met a full disk or a failing sync.
+  /// Whether a system call has met a full disk or a failing sync since the node's previous report.
   package var hasFailedCall: Bool = false
 
   package init() {}
@@ -23,7 +24,7 @@ package struct DiskActivity: Hashable, Sendable {
 
 #if os(Linux)
 extension DiskActivity {
-  /// Collects and resets what has happened on a node's disks since the last step.
+  /// Collects and resets what has happened on a node's disks since it last ran.
   ///
   /// The first disk is the node's own, to which the others have already reported.
   init(takingFrom disks: [NodeDisk], ofNode node: Int) {

@@ -20,14 +20,14 @@ package struct Holdings: Sendable {
   package let process: Int32
   /// How many things of each `Kind` the process holds, indexed by the kind's raw value.
   package fileprivate(set) var counts: [Int] = Array(repeating: 0, count: Kind.allCases.count)
-  /// The remote ends of the process's sockets, each once for each kind; the end of a client has port zero.
+  /// The remote ends of the process's sockets, each once for each `Kind`; the end of a client has port zero.
   package fileprivate(set) var peers: [(kind: Kind, end: Endpoint)] = []
 
   package var socketCount: Int { counts[..<Kind.descriptors.rawValue].reduce(0, +) }
 }
 
 extension ServerHost {
-  /// What each living process of the node's program holds, leaving out the commands that run beside it.
+  /// The resource counts of each living process of the node's program, leaving out the commands that run beside it.
   func holdings(at now: RawInstant) -> [Holdings] {
     #if os(Linux)
     if let kernel = (self as? Host)?.program?.kernel, kernel.failure == nil {
@@ -41,7 +41,7 @@ extension ServerHost {
 
 #if os(Linux)
 extension Holdings {
-  /// A thread that wakes within this time counts as sleeping in a loop; heartbeats are seldom further apart.
+  /// The longest remaining sleep with which a thread counts as sleeping in a loop; heartbeats are seldom further apart.
   private static let longestSleep: RawDuration = 5_000_000_000
 
   fileprivate init(seenBy thread: TracedThread, in table: ProcessTable, at now: RawInstant) {

@@ -5,7 +5,7 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// What a node adds to the capture of its run, and the reports that its tests leave.
+/// Connects a node to the recording of its run's traffic and writes (the capture), and finds its tests' XML reports.
 extension Host {
   private static let largestReport: Int = 16 << 20
 
@@ -48,7 +48,7 @@ extension Host {
 }
 
 extension ProgramStep {
-  /// Masks secrets in the step's log lines; replies and assertions are masked later, once they have been parsed.
+  /// Masks secrets in the program's log lines; replies and assertions are masked later, once they have been parsed.
   mutating func mask(_ secrets: Secrets) {
     for line in output + commandOutput.map(\.line) {
       unmaskedLines[secrets.masking(line), default: []].append(line)

@@ -4,7 +4,7 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// The disks that a node writes to: its own, the data in its layer, and the volumes that it shares.
+/// The simulated disks that a node writes to: its own, one for the data in a container's overlay, and shared volumes.
 extension Host {
   var ownDisks: [NodeDisk] { layerDisk.map { [disk, $0.disk] } ?? [disk] }
   var disks: [NodeDisk] { mounts.isEmpty ? ownDisks : ownDisks + volumes.map(\.disk) }
@@ -19,7 +19,7 @@ extension Host {
   /// The record of a real file on the node's disk or a shared volume, which has its virtual inode number and
   /// attributes.
   ///
-  /// Files in the overlay have none here, and keep the number that they had.
+  /// Files in the overlay have no such record, and keep the inode number that they had.
   func file(_ status: stat) -> DataFile? {
     disk[status] ?? mounts.lazy.compactMap { $0.volume.disk[status] }.first
   }

@@ -5,7 +5,7 @@ import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
-/// Exports the files of a run that is kept.
+/// Exports a node's files after a run, for the user to inspect.
 ///
 /// CI uploads them, so they are only what the node has changed, with secrets masked.
 extension Host {
@@ -53,7 +53,7 @@ extension Host {
       || ComposeVariables.isFile(named: path.split(separator: "/").last ?? "")
   }
 
-  /// Masks the secrets in a file's bytes, but in a binary file not those that are plain words.
+  /// Masks the secrets in a file's bytes; in a binary file, secrets that are plain words are left as they are.
   ///
   /// A password such as `postgres` is all over a database's files, which masking would make unusable.
   private func masking(_ bytes: [UInt8]) -> [UInt8] {

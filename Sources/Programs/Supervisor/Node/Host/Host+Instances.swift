@@ -54,7 +54,7 @@ extension Host {
     capture?.note(.down, of: nodeIndex)
   }
 
-  /// Makes the program the old instance, so that another can start.
+  /// Makes the running program the old instance of a rolling deployment, so that a new one can start beside it.
   func retireProgram() {
     precondition(instances.old == nil, "a node has at most two instances")
     (instances.old, instances.oldWake) = (program.take(), programWake.take())
@@ -68,7 +68,7 @@ extension Host {
     if file.put(line, at: 0) { ftruncate(file.number, line.count) }
   }
 
-  /// Runs `work` with the old instance temporarily in the role of the host's `program`, with its host name and ports.
+  /// Runs `work` with a deployment's old instance swapped in as the host's `program`, with its host name and ports.
   func asOldInstance<Result>(_ work: () -> Result) -> Result {
     func exchange(by step: Int) {
       (program, instances.old) = (instances.old, program)
@@ -80,7 +80,7 @@ extension Host {
     return work()
   }
 
-  /// Lets the old instance of a deployment run at an instant, and adds its output to the node's step.
+  /// Lets the old instance of a deployment run at an instant, and adds its output to the node's `step`.
   func runOldInstance(at now: RawInstant, wallClock: RawInstant, into step: inout HostStep) {
     guard let old = instances.old, !instances.arePaused else { return }
     if localState.hasLocked, instances.nextLockPoll <= now {

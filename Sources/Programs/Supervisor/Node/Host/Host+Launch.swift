@@ -27,8 +27,9 @@ extension Host {
     return launch
   }
 
-  /// Reports it if the role asks for more descriptors than Orrery's hard limit, which only a privileged process could
-  /// raise.
+  /// Reports it if the scenario gives the node a higher descriptor limit than Orrery's own hard `RLIMIT_NOFILE`.
+  ///
+  /// Only a privileged process could raise that limit.
   func noteLackOfDescriptors() {
     var own: rlimit = rlimit()
     getrlimit(Int32(RLIMIT_NOFILE.rawValue), &own)

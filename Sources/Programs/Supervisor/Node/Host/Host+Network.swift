@@ -7,8 +7,9 @@ import OrreryTCP
 extension Host: NetworkFaultTarget {
   /// The prefix that comments out a line of `/etc/hosts` while a DNS fault makes its name fail.
   private static let hidingMark: [UInt8] = Array("#dns-failure ".utf8)
-  /// How long a program takes to wake for a segment from a forwarded loopback port, so that it sees a reply together
-  /// with the FIN behind it.
+  /// The delay before a program wakes for a segment that comes through a forwarded loopback port.
+  ///
+  /// It lets the program see a reply together with the FIN behind it.
   private static let wakeUpTime: RawDuration = 5_000
 
   func begin(_ fault: ConnectionFault) {

@@ -15,7 +15,8 @@ final class Host: ServerHost {
   let container: Container?
   /// The users, groups and capabilities with which the node's programs start.
   let credentials: Credentials
-  /// The real directory for all that belongs to the node but is not on its disk.
+  /// The real directory for the node's files that are not in its working directory, such as its output and
+  /// certificates.
   let annex: String
   private(set) var stack: NetworkStack
   let middlebox: Middlebox
@@ -32,7 +33,7 @@ final class Host: ServerHost {
   let nodeIndex: Int
   let plan: HostPlan
   let instruments: Instruments
-  /// The run from a snapshot that has restored this node, if any.
+  /// The forked run that has restored this node from a snapshot, if any.
   weak var branch: Branch?
   var program: SupervisedProgram?
   /// When the program has to run next even without input; zero if it has input now, and nil if only input can wake it.

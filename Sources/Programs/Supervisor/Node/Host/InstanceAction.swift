@@ -4,7 +4,7 @@ import OrreryCapture
 package enum InstanceAction: Hashable, Sendable {
   /// Stops or continues all processes of the node, while its network stack and disk go on.
   case pause, resume
-  /// Makes the program the old instance, beside which another can start.
+  /// Makes the running program the old instance of a rolling deployment, so that a new one can start beside it.
   case retireProgram
   /// Kills the current program, but not the old instance of a deployment.
   case killProgram

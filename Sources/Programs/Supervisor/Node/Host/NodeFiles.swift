@@ -6,7 +6,7 @@ import OrreryPlatform
 /// A node's files outside its working directory: the other folders of its simulated disk, and its writable overlay.
 final class NodeFiles {
   let layout: NodeLayout
-  /// The real directory that has the other folders of the disk under their absolute paths.
+  /// The real directory that holds the simulated disk's folders, other than the working directory, by their node paths.
   let volumes: String
   private let base: LayerBase
   private let user: uid_t

@@ -18,7 +18,7 @@ final class OriginalFiles {
     self.sources = sources.map { ($0.path, MachineLinks.resolved(MachinePath.absolute($0.real))) }
   }
 
-  /// Whether an entry of the node, whose real path is given too, is still what was put there.
+  /// Whether the file at a path of the node, whose real path is `real`, is still as the node was given it at its start.
   func isUnchanged(_ path: String, at real: String) -> Bool {
     guard let status = FileTree.status(of: real) else { return false }
     return sources.contains { source in
@@ -34,7 +34,7 @@ final class OriginalFiles {
     }
   }
 
-  /// Whether a file equals one of the user's, which the node has then moved or copied.
+  /// Whether a real file has the contents of one that the user gave the node, which has then moved or copied it.
   func isCopy(_ real: String, size: Int) -> Bool {
     size >= Self.leastCopy && bySize[size]?.contains { Self.isEqual(real, to: $0) } == true
   }

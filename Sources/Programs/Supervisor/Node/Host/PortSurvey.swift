@@ -1,7 +1,7 @@
 package import OrreryTCP
 
 extension ServerHost {
-  /// Where the node listens now, and whose connections it has refused; taking the survey changes nothing.
+  /// The ports on which the node listens, and whose connections it has refused; reading this does not affect the run.
   package var ports: PortSurvey {
     #if os(Linux)
     if let host = self as? Host { return host.stack.portSurvey }

@@ -6,9 +6,10 @@ import OrreryTCP
 
 /// What the threads of a program wait for at one instant.
 package struct ProgramSurvey: Sendable {
-  /// The call of each thread, such as `recvfrom on its connection to 10.0.0.1:7000`, in the order of creation.
+  /// The blocked call of each waiting thread, such as `recvfrom on its connection to 10.0.0.1:7000`, oldest thread
+  /// first.
   package var waits: [String] = []
-  /// Whether a thread could run.
+  /// Whether any of the program's threads is able to run.
   package var isBusy: Bool = false
   /// Whether the program waits on futexes that no timer, child or input can wake.
   package var isStuck: Bool = false
@@ -27,7 +28,7 @@ package struct ProgramSurvey: Sendable {
 /// A selection among the processes of a node.
 package enum ProcessScope: Hashable, Sendable {
   case all
-  /// The command with a number and its descendants, or for nil the node's program and its descendants.
+  /// The processes of one command that runs beside the node's program, by its number, or for nil those of the program.
   case tree(command: Int?)
 
   fileprivate func covers(command: Int?) -> Bool { self == .all || self == .tree(command: command) }

@@ -6,7 +6,7 @@ import OrreryPlatform
 
 /// The root directory that the nodes of one run see, each in namespaces of its own.
 ///
-/// The machine's software is there, below each node's `NodeLayer`. Its network, its temporary files and its
+/// The real machine's software is there, below each node's `NodeLayer`. The machine's network, temporary files and
 /// `/proc` are not, and a node's paths and user are the same wherever and as whomever Orrery runs.
 final class Sandbox {
   /// A mount below the root; the kinds are those of `orrery_mount`.
@@ -84,8 +84,9 @@ final class Sandbox {
     }
   }
 
-  /// The mounts that show a node those entries of the machine's temporary folders which its command names or links lead
-  /// into.
+  /// The mounts that expose the entries of the machine's temporary folders which a command names or links lead into.
+  ///
+  /// `texts` are the command's arguments and environment.
   private func temporaryMounts(for texts: [String]) -> [Mount] {
     // An environment has at least 4 KiB, and splitting it by characters would be a tenth of a short run.
     let (slash, separators): (UInt8, [UInt8]) = (UInt8(ascii: "/"), Array(":= ".utf8))
@@ -132,8 +133,8 @@ final class Sandbox {
     return mounts + above + [(NodeLayer.workspace, path, orrery_writable)]
   }
 
-  /// Orrery's own mounts for a container; if the image has an `/orrery` too, only the folders within Orrery's are
-  /// mounted there.
+  /// Orrery's own mounts for a container; if the image has an `/orrery` too, only the subfolders of Orrery's are
+  /// mounted.
   private func containerMounts(for layout: NodeLayout) -> [Mount] {
     let common: [Mount] = shared.filter {
       Self.coveredInImages.contains(where: $0.target.isPath) && $0.target != SearchPath.ownFolder

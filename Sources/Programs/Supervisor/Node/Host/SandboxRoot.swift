@@ -11,7 +11,7 @@ final class SandboxRoot: @unchecked Sendable {
   let path: String
   private let directories: WorkingDirectories
 
-  /// Returns the cached or newly made root that has some further empty folders to mount on.
+  /// Returns the cached or newly made root that has empty folders at `mountPoints`, besides the usual ones.
   static func with(mountPoints: [String]) throws(ProgramFailure) -> SandboxRoot {
     try known.value(for: mountPoints) {
       Result { () throws(ProgramFailure) in try SandboxRoot(mountPoints: mountPoints) }

@@ -3,7 +3,7 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// What a command beside a real server has done.
+/// An event of a command that runs beside a node's program, as under `docker exec`: a line of output, or its end.
 package enum CommandEvent: Sendable {
   case wrote(String)
   /// The command's first process has ended; those that it has started may go on.
@@ -13,8 +13,8 @@ package enum CommandEvent: Sendable {
 extension ServerHost {
   /// Starts a command beside the program, as `docker exec` does; returns its number in `commandEvents`.
   ///
-  /// Unless it replies, it has an empty stdin, and its stdout is part of the log.
-  /// It ends with the program at the latest.
+  /// Unless `command.replies` is set, it has an empty stdin, and its stdout is part of the log. It ends with the
+  /// program at the latest.
   package func execute(_ command: ServerCommand) throws(ProgramFailure) -> Int {
     guard
       command.isAskedByProgram || command.isOrrerysOwn
@@ -31,7 +31,7 @@ extension ServerHost {
     throw .notStarted(call: "setns", code: ESRCH)
   }
 
-  /// Queues a line for the stdin of a command that replies.
+  /// Queues a line for the stdin of a command that was started with `replies` set, so that it answers on stdout.
   package func feed(_ line: String, toCommand number: Int) {
     #if os(Linux)
     guard let host = self as? Host else { return }

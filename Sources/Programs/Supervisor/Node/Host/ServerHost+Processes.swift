@@ -85,7 +85,7 @@ extension ServerHost {
     #endif
   }
 
-  /// Ends all processes of a command by SIGKILL.
+  /// Sends SIGKILL to all processes of a command that runs beside the program, given the number from `execute`.
   package func kill(command number: Int) {
     #if os(Linux)
     guard let kernel = (self as? Host)?.program?.kernel else { return }
@@ -96,7 +96,7 @@ extension ServerHost {
     #endif
   }
 
-  /// Ends one process by SIGKILL; if it is the main one, the next step tells of the program's end.
+  /// Ends one process by SIGKILL; if it is the main one, the node's next `run` reports the program's end.
   package func kill(_ victim: ProcessSummary) {
     #if os(Linux)
     guard let host = self as? Host, let kernel = host.program?.kernel,

@@ -1,6 +1,6 @@
 package import OrreryTCP
 
-/// The failures that a node's programs have met in one step, such as a lack of descriptors or a retry storm.
+/// The failures that a node's programs have met since it last ran, such as a lack of descriptors or a retry storm.
 package struct Setbacks: Sendable {
   /// The name of the first call that failed because a fault denied it a descriptor.
   package var deniedCall: String?

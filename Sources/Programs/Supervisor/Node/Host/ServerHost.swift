@@ -12,11 +12,11 @@ package enum NodePaths {
   package static let scenario: String = "/scenario"
   /// The folder for what a program reports to Orrery; its `sdk.jsonl` is a link to the file of assertions.
   package static let output: String = "/orrery/out"
-  /// Where assertions go, one JSON object on each line.
+  /// The file to which programs write their assertions, one JSON object on each line.
   package static let assertions: String = "/orrery/out/assertions.jsonl"
   /// Where Compose puts a service's secrets.
   package static let secrets: String = "/run/secrets"
-  /// Where a test program may write a history.
+  /// The file to which a test program may write a history of its operations, for the consistency checkers.
   package static let history: String = "/orrery/out/history"
 }
 
@@ -40,7 +40,7 @@ package struct HostPlan: Hashable, Sendable {
   package var limits: ProgramLimits = ProgramLimits()
   /// The capacity of each node's simulated disk, in MiB.
   package var diskSize: Int = 1_024
-  /// Whether the disk gives the guarantees of ext4, and not only those of `names: "strict"`.
+  /// Whether the disk gives ext4's guarantees after a power loss, and not only those of the option `names: "strict"`.
   package var isExt4: Bool = true
   /// The probability of a thread switch at a system call, in parts per million.
   package var switching: UInt64 = 100_000
@@ -48,7 +48,7 @@ package struct HostPlan: Hashable, Sendable {
   /// Whether a process's repeated short sleeps grow longer, which saves calls while it idles (the option
   /// `timer_slack`).
   package var hasTimerSlack: Bool = false
-  /// What the wall clocks show when the boot begins, in nanoseconds since 1970.
+  /// What the nodes' wall clocks show when the cluster begins to boot, in nanoseconds since 1970.
   package var epoch: RawInstant = CalendarTime.usual.nanoseconds
   package var mocks: [MockPlan] = []
 
@@ -63,7 +63,7 @@ package struct ServerCommand: Hashable, Sendable {
   package let words: [String]
   /// The command's environment variables, each as `NAME=value`.
   package let environment: [String]
-  /// Whether stdout carries replies; otherwise it is a log like stderr.
+  /// Whether the command's stdout carries replies to the lines fed to its stdin; otherwise it is a log like stderr.
   package let replies: Bool
   var isSetup: Bool = false
   /// Whether a program of this run that is itself allowed has asked for the command, so that it needs no `--allow`.
@@ -84,7 +84,7 @@ package struct HostStep: Sendable {
   package var program: ProgramStep = ProgramStep()
   package var segments: [Segment] = []
   package var hasWritten: Bool = false
-  /// The number of the last sync that began, if any did.
+  /// The number of the last fsync that the node began in this step, for `finishSyncs`; nil if it began none.
   package var sync: Int?
   package var disk: DiskActivity = DiskActivity()
   package var setbacks: Setbacks = Setbacks()
@@ -94,7 +94,9 @@ package struct HostStep: Sendable {
   /// The indices of the other nodes that must run at once, since a shared volume or loopback has something new for
   /// them.
   package var alerted: [Int] = []
-  /// What the node has done to other nodes, each as words that follow its name in a sentence.
+  /// Phrases for the run's narrative about what the node did to others, such as taking over an expired NFS lock.
+  ///
+  /// Each follows the node's name in a sentence.
   package var deeds: [String] = []
 }
 
@@ -105,25 +107,26 @@ package protocol ServerHost: NetworkFaultTarget {
   var secrets: Secrets { get }
   /// The real path of the node's working directory.
   var directory: String { get }
-  /// Why the node's disk faults have tested less than they seem to, as words that follow its name; nil if they have
-  /// not.
+  /// A warning that the node keeps data where its disk faults did not reach, as words that follow its name; nil if
+  /// none.
   var doubtAboutDisk: String? { get }
   /// The file at which `install` has failed, with the reason, if that is known.
   var uncopiedPath: String? { get }
-  /// What a test program has written to `NodePaths.history`.
+  /// The history of operations that a test program has written to `NodePaths.history`, if any.
   var history: [UInt8]? { get }
   /// The contents of the XML files that the node's programs have written, such as JUnit reports.
   var writtenXML: [[UInt8]] { get }
-  /// The capture that records the node's traffic and writes; nil unless a story or a page needs them.
+  /// The recorder of the node's traffic and writes; nil unless a failure's explanation or an HTML report needs them.
   var capture: RunCapture? { get set }
-  /// Whether a call has failed because the files had reached their limit.
+  /// Whether a system call has failed because the node's files had reached the capacity of its simulated disk.
   var hasExceededCapacity: Bool { get }
-  /// The node's marks whose functions were found in none of the programs that it has run.
+  /// The node's marks (named function breakpoints for aiming faults) whose functions were in none of its programs.
   var unresolvedMarks: [BreakpointPlan.Mark] { get }
 
   /// Replaces the node's files by copies of some real paths, which count as synced; returns whether that succeeded.
   ///
-  /// A directory with an empty name gives its entries. The files that the node's layout asks for are copied too.
+  /// For a directory with an empty `name`, its entries are copied. The files that the node's layout asks for are copied
+  /// too.
   func install(_ files: [(source: String, name: String)]) -> Bool
   /// Replaces the node's files by copies of those of another host with the same layout.
   func install(filesOf other: any ServerHost) -> Bool
@@ -133,12 +136,13 @@ package protocol ServerHost: NetworkFaultTarget {
   func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure)
   /// Kills the node's program, whose connections the simulated kernel then closes.
   func stop()
-  /// Tells the node that faults can strike from now on; after a boot that several seeds share, it draws from `seed`
-  /// from here on.
+  /// Tells the node that the cluster has booted, so that faults can strike.
+  ///
+  /// After a boot that several seeds share, `seed` is this run's own, from which the node draws its random choices.
   func endBoot(drawingFrom seed: UInt64?)
   func feed(_ line: String)
   func receive(_ segment: Segment, at now: RawInstant)
-  /// Completes the node's pending fsyncs up to the one with a number.
+  /// Completes the node's pending fsyncs up to and including the one with a number from `HostStep.sync`.
   func finishSyncs(through number: Int)
   func run(at now: RawInstant, wallClock: RawInstant) -> HostStep
   func isListening(on port: UInt16) -> Bool
@@ -154,7 +158,8 @@ package protocol ServerHost: NetworkFaultTarget {
 }
 
 extension HostPlan {
-  /// Makes the nodes, each with a user's name; their files are removed with the last of them.
+  /// Creates the simulated machines of all nodes, given each one's user name; their files are removed with the last
+  /// one.
   func makeHosts(users: [String], seed: UInt64, instruments: Instruments, areAlone: Bool = false)
     throws(ProgramFailure) -> [any ServerHost]
   {

@@ -41,7 +41,8 @@ package final class ServerRecording: @unchecked Sendable {
   private var refusals: [(nodeIndex: Int, time: RawInstant, name: String)] = []
   private var capture: PacketCapture?
 
-  /// The detailed capture of traffic and writes from which stories and pages are made; nil unless one is wanted.
+  /// The detailed record of traffic and writes, for explanations of failures and HTML reports; nil unless one is
+  /// wanted.
   package let details: RunCapture?
 
   package init(capturing: Bool, details: RunCapture? = nil) {
@@ -61,7 +62,7 @@ package final class ServerRecording: @unchecked Sendable {
     follower?(line)
   }
 
-  /// When a line was written: the seconds of the run, or those of the boot while that lasts.
+  /// The timestamp to print for a log line: the seconds of the run, or those of the boot while that lasts.
   package func stamp(of line: Line) -> String { Self.stamp(of: line, after: lead) }
 
   private static func stamp(of line: Line, after lead: RawInstant?) -> String {

@@ -51,7 +51,7 @@ package final class SetupResult: @unchecked Sendable {
   package private(set) var refusedCalls: [String] = []
   /// The lines that the setup command has written to its file of assertions; the last may lack its line break.
   package private(set) var assertions: [String] = []
-  /// What went wrong, as the rest of a sentence about the command.
+  /// How the setup command has failed, as the rest of a sentence about it; nil if it has succeeded.
   package private(set) var complaint: String?
   private var spinningPlace: String?
   package private(set) var end: ProgramFailure?
