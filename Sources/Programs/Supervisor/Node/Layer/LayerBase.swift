@@ -15,15 +15,16 @@ final class LayerBase: @unchecked Sendable {
     try LayerBase()
   }
 
-  /// The trees whose folders get writable twins, each with the depth to which they do.
+  /// The trees whose folders get twins (empty copies that make them writable in an overlay), each with the depth.
   private static let trees: [(path: String, levels: Int)] = [
     ("/var", 3), ("/opt", 2), ("/srv", 2), ("/usr/local", 2),
   ]
-  /// The depth to which folders get writable twins below `/var/log`, and below a folder of a system service.
+  /// The depth to which folders get twins (empty, writable copies) below `/var/log` and below a system service's
+  /// folder.
   private static let mostLevels: Int = 6
   private static let largestSetting: Int = 16 << 20
 
-  /// The namespace whose tmpfs holds these layers.
+  /// The mount namespace whose tmpfs holds the lower overlay layers.
   ///
   /// It is mounted on `/sys`, which no node sees, since a mount in any other folder would prevent an overlay of that
   /// folder.
@@ -32,7 +33,7 @@ final class LayerBase: @unchecked Sendable {
   private(set) var hasOverlays: Bool = false
   /// The files and folders in `/etc` that Orrery's user may not read.
   private(set) var closedSettings: [String] = []
-  /// The paths at which nothing of the machine shows through.
+  /// The paths at which a whiteout hides the real machine's files from all nodes.
   private var hidden: [String] = []
   /// The folders over which an overlay has failed, and is not tried again, since each try writes to the kernel's log.
   let unfit: Mutex<Set<String>> = Mutex([])
@@ -81,13 +82,13 @@ final class LayerBase: @unchecked Sendable {
     return names?.isEmpty == true
   }
 
-  /// Whether the machine has a file that no node sees, since it is the data of one of its services.
+  /// Whether the real machine has a file at a path that is hidden from nodes, as the data of one of its own services.
   func withholds(_ path: String) -> Bool {
     path.hasPrefix("/var/") && hidden.contains { path.isPath(within: $0) }
       && FileTree.status(of: path) != nil
   }
 
-  /// The path by which this process reaches a path of the namespace.
+  /// Translates a path within the mount namespace into one by which this process, outside it, reaches the same file.
   func reaching(_ path: String) -> String {
     path.isPath(within: space.inside) ? space.outside + path.dropFirst(space.inside.count) : path
   }
@@ -126,7 +127,9 @@ final class LayerBase: @unchecked Sendable {
     }
   }
 
-  /// Creates a writable twin of a folder of the machine, and of its subfolders down to some levels.
+  /// Creates a twin (an empty copy that makes it writable in an overlay) of a machine's folder and of its subfolders.
+  ///
+  /// `levels` limits the depth.
   ///
   /// Logs and folders that a node could not enter begin empty, and a service's private data is hidden.
   private func makeTwin(of path: String, with status: stat, levels: Int) {
@@ -156,7 +159,7 @@ final class LayerBase: @unchecked Sendable {
     }
   }
 
-  /// Whether a node cannot list a folder; in a namespace, root is like any other user to what others own.
+  /// Whether a node cannot list a folder; in a user namespace, root has no privileges over other users' files.
   private static func isClosed(_ path: String, with status: stat) -> Bool {
     guard geteuid() == 0 else { return access(path, R_OK | X_OK) != 0 }
     let shift: mode_t = status.st_uid == 0 ? 6 : status.st_gid == getegid() ? 3 : 0

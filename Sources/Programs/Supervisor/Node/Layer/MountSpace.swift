@@ -34,7 +34,7 @@ final class MountSpace: @unchecked Sendable {
   /// The path by which this process reaches the namespace's tmpfs.
   var outside: String { "/proc/self/fd/\(handles.folder)" }
 
-  /// Makes a mount in the namespace, whose paths the arguments are; returns zero or an errno.
+  /// Makes a mount in the namespace, with paths as they are seen there; returns zero or an errno.
   func mount(_ source: String, at target: String, as kind: orrery_mount_kind) -> Int32 {
     source.withCString { source in
       target.withCString { target in

@@ -28,7 +28,7 @@ final class NodeLayer {
   /// The container image that lies below the layer in place of the machine's files, if any.
   private let image: RootFolder?
   private(set) var isMounted: Bool = false
-  /// The paths of the folders and links that the layer has created to stand for entries of the machine.
+  /// The paths of the folders and links in the layer that only mirror entries of the real machine or the image.
   private var standIns: [String] = []
   private var overlayCount: Int = 0
   private var workspace: String?
@@ -67,7 +67,7 @@ final class NodeLayer {
       && OwnerMark(of: status) != .machine
   }
 
-  /// Writes a file, unless the scenario or its setup has brought one.
+  /// Writes a default file into the layer, unless the scenario or its setup command has put one at that path.
   func provide(_ text: String, at path: String) {
     guard let real = prepare(path), FileTree.status(of: real) == nil else { return }
     FileTree.write(text, to: real)
@@ -123,7 +123,9 @@ final class NodeLayer {
     }
   }
 
-  /// Lets an entry of the machine appear in a folder that has no overlay, and whose entries lie in `source`.
+  /// Makes a file, link or folder of the real machine appear in a node's folder that has no overlay as a whole.
+  ///
+  /// `source` is the real folder that holds the entry.
   private func show(_ path: String, from source: String) throws(ProgramFailure) {
     let original: String = source + path[(path.lastIndex(of: "/") ?? path.startIndex)...]
     guard let status = FileTree.status(of: base.reaching(original)) else { return }

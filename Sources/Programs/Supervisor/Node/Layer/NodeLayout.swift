@@ -37,7 +37,7 @@ package struct NodeLayout: Hashable, Sendable {
     }
   }
 
-  /// The top-level folders in which a node sees nothing of the machine's.
+  /// The top-level folders that Orrery provides itself, in which a node sees none of the real machine's files.
   static let ownNames: [String] = [
     "proc", "sys", "dev", "tmp", "run", "node", "scenario", "orrery", "lost+found",
   ]
@@ -89,7 +89,7 @@ package struct NodeLayout: Hashable, Sendable {
     return MachineLinks.resolved("/" + parts.dropLast().joined(separator: "/")) + "/" + last
   }
 
-  /// Why a folder cannot be added to the disk, as the rest of a sentence about it.
+  /// Why a folder cannot be put on the simulated disk, as words that follow its path; nil if it can.
   package func objection(toDisk path: String) -> String? {
     if path.isPath(within: NodePaths.directory) { return "is on the disk already" }
     if Self.systemFolders.contains(path) { return "would start empty, and hide the programs" }
@@ -121,7 +121,7 @@ package struct NodeLayout: Hashable, Sendable {
     path != "/" && (!isOwn(path) || path.isPath(within: "/tmp"))
   }
 
-  /// The workspace, if the node's own `/tmp` would cover it.
+  /// The path of `workspace` if the node's own `/tmp` would cover it; nil otherwise.
   var coveredWorkspace: String? { workspace.flatMap { Self.isOwn($0) ? $0 : nil } }
 
   func isInWorkspace(_ path: String) -> Bool { workspace.map(path.isPath) == true }

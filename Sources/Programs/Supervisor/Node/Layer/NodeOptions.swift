@@ -1,4 +1,4 @@
-/// What a role says about the machine or the container of its nodes.
+/// The scenario's settings for a node's machine or container, such as its memory limit and processor count.
 package struct NodeOptions: Hashable, Sendable {
   /// The node's memory limit in MiB; nil for that of the scenario.
   package var memory: Int?
@@ -9,7 +9,7 @@ package struct NodeOptions: Hashable, Sendable {
   package var hasInit: Bool = false
   /// Whether a container's stdin never ends.
   package var keepsInputOpen: Bool = false
-  /// Further lines of `/etc/hosts`.
+  /// Additional lines for the node's `/etc/hosts`.
   package var extraHosts: [String] = []
   /// The index of the node whose address and loopback interface this one shares, if any.
   package var networkOwner: Int?

@@ -4,8 +4,8 @@ import OrreryPlatform
 /// A marker on a folder that stands in for one of the machine, which says whether programs see root or the node as its
 /// owner.
 ///
-/// All such folders really belong to Orrery's user. The marker is a special mtime, which a program never sees of a
-/// folder: it shows through an overlay, and goes at the first change.
+/// All such folders really belong to Orrery's user. The marker is a special mtime, since programs never see a folder's
+/// real one: it shows through an overlay, and goes at the first change.
 enum OwnerMark: Int {
   case machine = 1
   case node = 2
