@@ -4,7 +4,8 @@ import OrreryPlatform
 /// The certificate authority and TLS certificates of a scenario's mock services, and the Python that terminates their
 /// TLS.
 ///
-/// They are made like the result of a setup command, supervised and with one seed, so every process has the same.
+/// The certificates are made like the result of a setup command, supervised and with one seed, so every process has the
+/// same.
 package final class MockAuthority: Sendable {
   private static let all: ProcessCache<[MockPlan], MockAuthority> = ProcessCache()
 
@@ -52,7 +53,7 @@ package final class MockAuthority: Sendable {
     return nil
   }
 
-  /// A command that runs some Python on a mock's node, with nothing of the role's environment.
+  /// A command that runs Python code on a mock's node, with none of the environment that the scenario gives that node.
   package func python(running arguments: [String], inImage: Bool) -> ServerCommand {
     var words: [String] = []
     #if os(Linux)

@@ -1,4 +1,4 @@
-/// A role that mocks an outside service, with what its TLS certificate needs.
+/// A group of nodes that mocks an outside service, with the host names and validity period of its TLS certificate.
 package struct MockPlan: Hashable, Sendable {
   /// The host names in the mock's certificate.
   let names: [String]

@@ -3,9 +3,10 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Makes the programs of a node trust the mocks' CA: one that reads a trust store gets a copy with that CA in it.
+/// Makes a node's programs trust the CA of the mock services: opening a trust store gives a copy with that CA in it.
 ///
-/// Variables alone would miss the bundles that libraries bring along, and workers that clear their environment.
+/// Environment variables alone would miss the bundles that libraries bring along, and workers that clear their
+/// environment.
 final class NodeTrust {
   /// The environment entries that name the mocks' CA for the runtimes whose CAs are compiled in, such as Node.js.
   static let variables: [String] = ["NODE_EXTRA_CA_CERTS", "DENO_CERT"].map {
@@ -20,8 +21,9 @@ final class NodeTrust {
     "ca-certificates.crt", "ca-bundle.crt", "ca-bundle.pem", "tls-ca-bundle.pem", "cacert.pem",
     "cacerts.pem", "cacerts.txt", "cert.pem", "roots.pem",
   ]
-  /// The sizes at which a file with a bundle's name is taken for the public CAs; a smaller one has the user's own
-  /// certificates.
+  /// The range of sizes in which a file with a CA bundle's name counts as the list of public CAs.
+  ///
+  /// A smaller one has the user's own certificates.
   private static let bundleSizes: ClosedRange<Int> = 32_768...16_777_216
   private static let bundleVariables: [String] = [
     "SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE", "AWS_CA_BUNDLE", "NODE_EXTRA_CA_CERTS",
