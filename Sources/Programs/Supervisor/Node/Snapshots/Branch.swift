@@ -1,16 +1,18 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// One run in a fork of a snapshot: it replays the recorded answers of the snapshot's `HostTape`, then goes on with
-/// restored programs.
+/// One run that is made in a fork of a snapshot's process, and so need not start its programs from the beginning.
+///
+/// It replays the results of the host calls that the snapshot has recorded (its `HostTape`), then goes on with restored
+/// programs.
 ///
 /// Real time decides only where it takes the next snapshot, which changes no run.
 final class Branch: TapeKeeper {
   /// The most snapshots that one run takes after that of its boot; each keeps a copy of every process alive.
   private static let mostDepth: Int = 12
-  /// A branch runs for this many times the real cost of a snapshot before it takes one, which bounds the overhead.
+  /// How many times the real cost of a snapshot a run goes on before it takes the next, which bounds the overhead.
   private static let spacing: Int = 5
-  /// After an obstacle, the wait for the next try is this many times longer, since the obstacle probably lasts.
+  /// The factor that lengthens the wait after a snapshot could not be taken, since the obstacle probably lasts.
   private static let obstacleBackoff: Int = 4
 
   var tape: HostTape?
@@ -19,7 +21,7 @@ final class Branch: TapeKeeper {
   private let request: Brancher.Request
   private let link: BranchLink
   private let began: ContinuousClock.Instant = .now
-  /// The real time at which this branch takes its next snapshot; nil until the programs are restored.
+  /// The real time at which this run takes its next snapshot; nil until the programs are restored.
   private var due: ContinuousClock.Instant?
 
   init(
@@ -62,7 +64,7 @@ final class Branch: TapeKeeper {
 
   /// Takes a snapshot here if one is due, and returns false if not.
   ///
-  /// Otherwise it never returns: this process serves the snapshot, and a fork of it makes the rest of the run.
+  /// If it takes one, it never returns: this process serves the snapshot, and a fork of it makes the rest of the run.
   func offerSnapshot(isOfBoot: Bool) -> Bool {
     guard case let start = ContinuousClock.now, let due, start >= due else { return false }
     guard let snapshot = try? Snapshot(of: origin.tape, after: origin) else {

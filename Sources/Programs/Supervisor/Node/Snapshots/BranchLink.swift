@@ -9,7 +9,7 @@ final class BranchLink {
     case needsProcesses
     /// The real IDs of the new forks of each node's frozen processes.
     case processes([[pid_t]])
-    /// The run's result; `stays` says that the branch has become a snapshot, and waits for further requests.
+    /// The run's result; `stays` says that the fork has become a snapshot itself, and waits for further requests.
     case reply(Brancher.Reply, stays: Bool)
     case diverged(at: Int)
     case failed(SnapshotObstacle)
@@ -55,7 +55,7 @@ final class BranchLink {
     }
   }
 
-  /// Waits for the next message, during which the other threads of this process rest; a dead peer gives `failed`.
+  /// Waits for the next message, while this process's other threads block in `betweenForks`; a dead peer gives `failed`.
   func receive() -> Message {
     var body: [UInt8] = []
     Brancher.betweenForks {

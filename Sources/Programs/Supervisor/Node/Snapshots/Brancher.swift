@@ -13,7 +13,8 @@ package final class Brancher {
 
   package struct Reply: Codable {
     package let text: String
-    /// Whether the next requests will be like this one, so that its snapshots should replace the others.
+    /// Whether later requests will probably resemble this run, so that its snapshots should replace those of other
+    /// runs.
     let isPromising: Bool
 
     package init(_ text: String, isPromising: Bool) {
@@ -22,8 +23,10 @@ package final class Brancher {
   }
 
   package enum Event {
-    /// A run was restored from a snapshot; `depth` is zero for that of the boot, and `replay` is the real time taken to
-    /// get there.
+    /// A run was restored from a snapshot, whose `depth` is zero if it was taken at the end of the boot.
+    ///
+    /// `replay` is the real time taken to replay the run up to the snapshot, and `restore` that to restore its
+    /// programs.
     case restored(depth: Int, replay: Duration, restore: Duration)
     case fellBack(reason: String)
   }
@@ -37,7 +40,7 @@ package final class Brancher {
 
   /// Creates a brancher; `work` answers a request by running exactly one simulation in the context that it is given.
   ///
-  /// In a fork, it sees this process as it was when the snapshot was taken.
+  /// In a fork, `work` sees this process as it was when the snapshot was taken.
   package init(
     in context: RunContext, prepareBranch: @escaping () -> Void, report: @escaping (Event) -> Void,
     work: @escaping (String, RunContext) -> Reply
@@ -48,8 +51,7 @@ package final class Brancher {
     self.work = work
   }
 
-  /// Answers a request in this process; without a keeper, which supplies a snapshot's tape, the run is made from the
-  /// start.
+  /// Makes the requested run in this process; without a `keeper` to supply recorded host calls, it runs from the start.
   func run(_ text: String, keeper: (any TapeKeeper)? = nil) -> Reply {
     var context: RunContext = context
     context.keeper = keeper
@@ -64,7 +66,8 @@ package final class Brancher {
   }
 
   #if os(Linux)
-  /// The keeper of a run that is made only up to the end of its boot, where it takes the first snapshot.
+  /// Records a run's host calls up to the end of the cluster's boot, where it takes the first snapshot and ends the
+  /// run.
   private final class Boot: TapeKeeper {
     var tape: HostTape?
     /// The snapshot taken at the end of the boot, which is unusable if `obstacle` is set too.
@@ -89,7 +92,7 @@ package final class Brancher {
     }
   }
 
-  /// The snapshots at the ends of boots, the most promising first.
+  /// The snapshots taken at the ends of different boots, with the one most likely to fit the next request first.
   private var boots: [Snapshot] = []
   /// How many more failures of snapshots are tolerated; at zero, all runs begin at the start.
   ///
@@ -100,7 +103,8 @@ package final class Brancher {
 
   /// Answers a request for a run, and says whether it was made from a snapshot.
   ///
-  /// `takesSnapshots` asks for more snapshots than that of the boot, and `fromBoot` ignores those later ones.
+  /// `takesSnapshots` asks for further snapshots after the one at the end of the boot, and `fromBoot` ignores those
+  /// later ones.
   package func answer(_ text: String, takesSnapshots: Bool, fromBoot: Bool = false) -> (
     text: String, isBranch: Bool
   ) {

@@ -1,14 +1,14 @@
 /// The nodes of a run, with a recording (the tape) of every call that the run has made on them and of its result.
 ///
-/// Hosts are deterministic. So any run that asks the same gets its answers from the tape, whatever its scenario, and at
-/// the tape's end the hosts are just as that run would have left them.
+/// Hosts are deterministic. So any run that makes the same calls gets their results from the tape, whatever its
+/// scenario, and at the tape's end the hosts are just as that run would have left them.
 final class HostTape {
   /// The most calls that a tape records, which take about 100 MB.
   private static let mostCalls: Int = 2_000_000
 
   let hosts: [any ServerHost]
   private(set) var calls: [(hash: Int, result: Any)] = []
-  /// Whether the tape has every call so far; false once the hosts have gone on without being recorded.
+  /// Whether the recording has every call so far; false once the hosts have gone on without being recorded.
   var isComplete: Bool = true
 
   init(of hosts: [any ServerHost]) {
@@ -24,20 +24,19 @@ final class HostTape {
 
 /// Supplies the recording of host calls (`HostTape`) that a run replays, and decides what happens at its end.
 protocol TapeKeeper: AnyObject {
-  /// The tape for the run to replay; nil if the run is to record one, which it then stores here.
+  /// The recorded host calls for the run to replay; nil if the run is to record them, which it then stores here.
   var tape: HostTape? { get set }
 
-  /// Notes that the run has made another call than the tape has at a position; if this returns, the run gets hosts of
-  /// its own.
+  /// Notes that the run's call at a position differs from the recorded one; if this returns, the run gets its own
+  /// hosts.
   func noteDivergence(at position: Int)
-  /// Notes that the run has replayed the whole tape, and needs the live hosts from now on.
+  /// Notes that the run has replayed all recorded calls, and needs the live hosts from now on.
   func noteEndOfTape()
-  /// Offers to take a snapshot while the hosts are between two steps; returns true if it has taken them away from the
-  /// run.
+  /// Lets the keeper take a snapshot while no node runs; returns true if it has frozen the hosts, which ends the run.
   func offerSnapshot(isOfBoot: Bool) -> Bool
 }
 
-/// Keeps one tape of host calls for all replays of one seed, so that its programs run only once.
+/// Keeps one recording of host calls and their results for all replays of one seed, so that its programs run only once.
 final class SharedRun: TapeKeeper {
   var tape: HostTape? { didSet { pin = ProcessorPin() } }
   /// Keeps this thread on the programs' processor, since they outlast the replay that has started and pinned them.

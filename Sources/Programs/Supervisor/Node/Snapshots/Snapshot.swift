@@ -3,10 +3,11 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// A frozen cluster with the tape of the run so far, which answers each request for a run in a fork of this process.
+/// A frozen cluster with the recorded host calls (the tape) that led to it, from which runs continue in forked
+/// processes.
 final class Snapshot {
   let tape: HostTape
-  /// How many earlier snapshots the same run has; zero for that of the boot.
+  /// How many earlier snapshots the same run has; zero for the one at the end of the cluster's boot.
   let depth: Int
   private(set) var budget: SnapshotBudget
   /// The real time that it took to make this snapshot.
@@ -17,7 +18,7 @@ final class Snapshot {
   private var later: BranchLink?
   private let began: ContinuousClock.Instant = .now
 
-  /// Records the state of a tape's hosts without changing it, so that the run can go on if that throws.
+  /// Records the state of the nodes in `tape` without changing it, so that the run can go on if this throws.
   init(of tape: HostTape, after earlier: Snapshot?) throws(SnapshotObstacle) {
     (self.tape, depth, budget) = (
       tape, earlier.map { $0.depth + 1 } ?? 0, earlier?.budget ?? SnapshotBudget()
@@ -57,7 +58,8 @@ final class Snapshot {
 
   /// Answers a request from the latest snapshot that fits it.
   ///
-  /// A later one is tried first, and the position at which the run leaves its tape tells whether this one fits.
+  /// A later one is tried first. If the run diverges from that one's recorded calls, the position tells whether this
+  /// one fits.
   func answer(_ request: Brancher.Request, for brancher: Brancher) -> BranchLink.Message {
     if let later, !request.beginsAtBoot {
       later.send(.request(request))

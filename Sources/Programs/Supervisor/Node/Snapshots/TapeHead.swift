@@ -1,17 +1,17 @@
-/// Routes one run's calls to its hosts: it replays their results from a `HostTape` while they match, and then calls the
-/// hosts.
+/// Routes one run's calls to its hosts: it replays recorded results (the tape) while the calls match, then goes live.
 package final class TapeHead {
-  /// The hosts of the tape, whose state may be ahead of the run while that replays.
+  /// The hosts on which the calls were recorded, whose state may be ahead of the run while it replays them.
   package var hosts: [any ServerHost] { tape.hosts }
   private var tape: HostTape
   private var keeper: (any TapeKeeper)?
-  /// Fresh hosts for when the run diverges from a shared tape, and the calls that would bring them to its position.
+  /// Fresh hosts in case the run diverges from a shared recording, and the run's calls so far, to bring them up to
+  /// date.
   private var spare: (hosts: [any ServerHost], calls: [([any ServerHost]) -> Void])?
   private var position: Int = 0
   private var isLive: Bool = true
   private var isLooking: Bool = false
 
-  /// Creates the hosts of a run, or takes over those of the context's tape.
+  /// Creates the hosts of a run, or takes over those of the recording (`HostTape`) that the context supplies.
   ///
   /// A run that keeps its logs and files needs its programs from the start, so it uses no tape.
   package init(of plan: HostPlan, users: [String], seed: UInt64, in context: RunContext)
@@ -32,9 +32,11 @@ package final class TapeHead {
     call(on: 0, given: [plan, users, seed] as [AnyHashable], line: 0) { _ in }
   }
 
-  /// Returns the result of a call on a host: from the tape if that has the same call next, and otherwise from `work`.
+  /// Returns the result of a call on a host: the recorded one if the same call is next on the tape, or else that of
+  /// `work`.
   ///
-  /// `line` tells the kinds of call apart. The tape ends before a result that is not replayable.
+  /// `line`, the caller's source line, tells the kinds of call apart. Recording stops before a result that is not
+  /// replayable.
   func call<Result>(
     on host: Int, given input: @autoclosure () -> some Hashable, line: Int,
     work: @escaping (any ServerHost) -> Result, isReplayable: (Result) -> Bool = { _ in true }
@@ -67,7 +69,7 @@ package final class TapeHead {
     return result
   }
 
-  /// Leaves a tape that the run no longer matches, by repeating its calls so far on the spare hosts.
+  /// Abandons a recording that the run no longer matches, by repeating the run's calls so far on the spare hosts.
   private func diverge() {
     keeper?.noteDivergence(at: position)
     guard let (hosts, calls) = spare.take() else { preconditionFailure("a run diverges only once") }
@@ -76,7 +78,7 @@ package final class TapeHead {
     tape.isComplete = false
   }
 
-  /// Runs `work` with its calls on the hosts left off the tape; it is skipped while the run is replaying.
+  /// Runs `work` without recording its calls on the hosts; it is skipped while the run replays recorded calls.
   package func look(_ work: () -> Void) {
     guard isLive else { return }
     isLooking = true
@@ -84,7 +86,7 @@ package final class TapeHead {
     isLooking = false
   }
 
-  /// Offers the keeper a snapshot between two steps; returns true if the hosts have become one, and the run must end.
+  /// Lets the `TapeKeeper` take a snapshot while no node runs; returns true if it has, and the run must then end.
   package func offerSnapshot(isOfBoot: Bool) -> Bool {
     isLive && tape.isComplete && keeper?.offerSnapshot(isOfBoot: isOfBoot) == true
   }

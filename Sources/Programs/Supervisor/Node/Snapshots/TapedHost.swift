@@ -2,7 +2,8 @@ package import OrreryCapture
 package import OrreryImages
 package import OrreryTCP
 
-/// A `ServerHost` as a run sees it: every call goes through the run's `TapeHead`, with all of its arguments.
+/// A proxy for a `ServerHost` that passes each call, with all its arguments, to a `TapeHead` to be recorded or
+/// replayed.
 package struct TapedHost {
   private let head: TapeHead
   private let nodeIndex: Int
@@ -74,7 +75,7 @@ package struct TapedHost {
 
   /// Returns the programs' new requests to Orrery's control interface.
   ///
-  /// Any request ends the tape, since the run answers it by changing the object, which cannot be replayed.
+  /// Any request ends the recording, since the run answers it by changing the object, which cannot be replayed.
   package func takeControlCalls() -> [ControlCall] {
     head.call(
       on: nodeIndex, given: 0, line: #line, work: { $0.takeControlCalls() }, isReplayable: \.isEmpty

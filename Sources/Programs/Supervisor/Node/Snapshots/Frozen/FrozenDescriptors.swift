@@ -3,8 +3,8 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// A snapshot's record of all open files of a node, and of which process, or the supervisor, has each under which
-/// descriptor.
+/// A snapshot's record of a node's open files, and of the descriptors by which its processes and the supervisor hold
+/// them.
 struct FrozenDescriptors {
   private let view: FileView?
   /// A path for each regular file whose contents the snapshot restores, by inode.

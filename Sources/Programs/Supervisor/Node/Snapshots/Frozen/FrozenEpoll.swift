@@ -2,7 +2,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// A snapshot's record of the files that a real epoll instance watches, and of which it is about to report.
+/// A snapshot's record of the files that a real epoll instance watches, and of which of them have an event pending.
 struct FrozenEpoll {
   private typealias Interest = (number: Int, event: EpollEvent)
 
@@ -39,7 +39,7 @@ struct FrozenEpoll {
 
   /// Adds the saved interests to a new epoll instance, so that only those which were ready report an event.
   ///
-  /// Adding an interest makes an edge, which for the others the program has already seen.
+  /// Adding an interest triggers an edge, which the program has already seen for the interests that were not ready.
   func restore(into instance: Descriptor, numbered own: Int32, by inject: Injector)
     throws(SnapshotObstacle)
   {

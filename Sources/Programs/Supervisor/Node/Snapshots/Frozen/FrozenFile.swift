@@ -18,7 +18,7 @@ final class FrozenFile {
     case socket(FrozenSocket, peer: Inode?)
   }
 
-  /// `F_SETPIPE_SZ` and `F_GETPIPE_SZ`.
+  /// The `fcntl` commands `F_SETPIPE_SZ` and `F_GETPIPE_SZ`, which set and get a pipe's capacity.
   static let (setCapacity, getCapacity): (Int32, Int32) = (1_031, 1_032)
   /// The flag `O_LARGEFILE`, which an end of a pipe has only if it was opened by a path.
   private static let wasOpened: Int32 = Architecture.largeFileFlag

@@ -19,7 +19,7 @@ struct FrozenFolder {
   }
 
   private let root: String
-  /// Where the entries are listed: the upper folder of an overlay, or else the root.
+  /// The real folder from which the entries are listed: the upper folder of an overlay, or else `root`.
   private let upper: String
   private var entries: [Entry] = []
 

@@ -17,7 +17,7 @@ struct FrozenMemory {
   private var locked: [Range<Int>] = []
   /// The shared mappings of files that have a name, whose contents are restored with their folder.
   private var named: [(mapping: Mapping, inode: Inode, mayWrite: Bool)] = []
-  /// The files behind private mappings.
+  /// The files that the process maps privately, each with its status when the snapshot was taken.
   private var backing: [(file: Descriptor, status: stat)] = []
   private var nameless: [Mapping] = []
   private var contents: [(address: Int, bytes: [UInt8])] = []

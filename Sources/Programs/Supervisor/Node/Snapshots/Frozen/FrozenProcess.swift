@@ -8,7 +8,7 @@ import OrreryPlatform
 /// It closes its descriptors, so that it holds no lock and no end of a pipe. It keeps its IDs reserved, which its forks
 /// still have in their memory.
 final class FrozenProcess {
-  /// `PR_SET_PDEATHSIG`, `PR_GET_PDEATHSIG` and `PR_GET_CHILD_SUBREAPER`.
+  /// The `prctl` options `PR_SET_PDEATHSIG`, `PR_GET_PDEATHSIG` and `PR_GET_CHILD_SUBREAPER`.
   private static let (setDeathSignal, getDeathSignal, getSubreaper): (Int, Int, Int) = (1, 2, 37)
 
   let process: TracedProcess
@@ -86,8 +86,9 @@ final class FrozenProcess {
     while (try? inject(.wait, -1, 0, Int(WNOHANG | Linux.allChildren))) ?? 0 > 0 {}
   }
 
-  /// Forks the frozen process into a process group, or a new one for zero; the fork waits untraced until a branch
-  /// adopts it.
+  /// Forks the frozen process into a process group, or a new one for zero, and returns the fork's real ID.
+  ///
+  /// The fork waits untraced until a restored run calls `adopt`.
   func fork(into group: pid_t) throws(SnapshotObstacle) -> pid_t {
     reapForks()
     try memory.requireUnchangedFiles()
@@ -114,7 +115,9 @@ final class FrozenProcess {
     }
   }
 
-  /// Creates the stand-in for which the restored parent will wait; call it while the parent's fork has no descriptors.
+  /// Creates the `ProxyChild` by which the restored parent can wait for this process.
+  ///
+  /// Call it while the parent's fork has no descriptors.
   func makeProxyChild(below parent: FrozenProcess) throws(SnapshotObstacle) {
     process.proxy = ProxyChild(
       try parent.inject.clone(flags: Int(process.exitSignal)), deathSignal: deathSignal)

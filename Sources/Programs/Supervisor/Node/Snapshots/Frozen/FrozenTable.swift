@@ -32,8 +32,8 @@ struct FrozenTable {
   /// For each descriptor number: the index of its file among the node's, and its close-on-exec flag; nil if it is
   /// closed.
   private var slots: [(file: Int, closesOnExec: Bool)?] = [nil, nil]
-  /// The file locks to take again: a command of `fcntl` with the words of its `struct flock`, or an operation of
-  /// `flock` without.
+  /// The file locks to take again, each as an `fcntl` command with its `struct flock` in `range`, or a `flock`
+  /// operation.
   private var locks: [(number: Int, command: Int32, range: [Int]?)] = []
   /// The supervisor's end of the socket that carries the files; the process's end has the descriptor after all `slots`.
   private var channel: Descriptor?

@@ -7,7 +7,7 @@ struct FrozenThread {
   /// The flags of `clone` for a new thread: `CLONE_VM`, `_FS`, `_FILES`, `_SIGHAND`, `_THREAD`, `_SYSVSEM` and
   /// `_CHILD_CLEARTID`.
   private static let cloneFlags: Int = 0x25_0f00
-  /// `PR_SET_NAME` and `PR_GET_TID_ADDRESS`.
+  /// The `prctl` options `PR_SET_NAME` and `PR_GET_TID_ADDRESS`.
   private static let (setName, getExitWord): (Int, Int) = (15, 40)
 
   private let thread: TracedThread
@@ -50,7 +50,7 @@ struct FrozenThread {
     thread.signalMask = .max
   }
 
-  /// Saves, by injected calls, what only the thread itself can ask for: its signal stack, exit word and robust list.
+  /// Saves what only the thread itself can ask the kernel for: its signal stack, `exitWord` and robust futex list.
   mutating func question(by first: Injector) throws(SnapshotObstacle) {
     let inject: Injector = first.moved(to: thread.identifier)
     try SnapshotObstacle.unless(!vectors.contains([]), "the vector registers cannot be read")

@@ -7,8 +7,7 @@ struct Injector {
   static let scratchSize: Int = 256 << 10
 
   let thread: TracedThread
-  /// The registers of any thread of the process that has stopped at a call, from which a `syscall` instruction is
-  /// found.
+  /// The registers of some thread of the process at a system call, which locate a `syscall` instruction to reuse.
   let base: Registers
   /// The address of memory that the supervisor has mapped in the process, for the arguments and results of injected
   /// calls.
@@ -73,7 +72,7 @@ struct Injector {
     return child
   }
 
-  /// Puts values into the scratch memory; returns their address.
+  /// Writes values into the process's `scratch` memory, as arguments of an injected call; returns their address there.
   func lend<Value: BitwiseCopyable>(_ values: [Value], at offset: Int = 0) -> Int {
     assert(scratch != 0, "freezing a process maps its scratch memory first")
     thread.write(all: values, to: Pointer(scratch + offset))
