@@ -8,7 +8,7 @@ import OrreryTCP
 final class Commons {
   private struct Member { weak var host: Host? }
 
-  /// Numbers the changes of all nodes' disks in one sequence if they share volumes; nil otherwise.
+  /// The counter that numbers the changes of all nodes' disks in one sequence; nil unless they share volumes.
   let counter: DiskCounter?
   private(set) var volumes: [SharedVolume] = []
   private var members: [Member] = []

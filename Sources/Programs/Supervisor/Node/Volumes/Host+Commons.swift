@@ -33,7 +33,7 @@ extension Host {
       }
   }
 
-  /// Wakes the other nodes that wait on a volume which this one mounts; call it after a step that may have ended their
+  /// Wakes the other nodes that wait on a volume which this one mounts; call it after activity that may end their
   /// waits.
   func wakeSharers() {
     for volume in volumes {
@@ -52,7 +52,7 @@ extension Host {
     wakeProgram()
   }
 
-  /// Adds the node's NFS messages to a step, and delivers directly the segments for nodes that share its network.
+  /// Adds the node's NFS messages to its output, and directly delivers the segments for nodes that share its network.
   ///
   /// It returns when the node has to run again for NFS or a shared volume.
   func sendShared(from step: inout HostStep, at now: RawInstant) -> RawInstant {

@@ -10,7 +10,7 @@ import OrreryPlatform
 /// looks at them, so a power loss never takes what somebody else has seen.
 final class SharedVolume {
   let name: String
-  /// The path at which the first node mounts the volume, by which stories name its files.
+  /// The path at which the first node mounts the volume, by which explanations of failures name its files.
   let path: String
   /// The device number that `stat` shows for the volume's files.
   let device: dev_t

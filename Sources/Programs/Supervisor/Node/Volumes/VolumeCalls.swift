@@ -3,7 +3,9 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// Wraps every call that names a file of a shared volume, which it finds by the argument formats in the call's row.
+/// Wraps the handler of every system call that names a file of a shared volume, by a path or a descriptor.
+///
+/// It finds those arguments by their formats in the call's row of the `CallTable`.
 struct VolumeCalls: ServerCallHandler {
   /// A file of a shared volume that a call names by a path or a descriptor.
   struct Target {

@@ -44,7 +44,7 @@ struct NFSCalls: ServerCallHandler {
     return handler()
   }
 
-  /// Holds the call until the NFS server has answered, ignoring signals as a hard mount does; nil once it has.
+  /// Blocks the call until the NFS server has answered, ignoring signals as a hard mount does; nil once it has.
   func awaitServer(of client: NFSClient) -> Treatment? {
     guard client.server.node != host.nodeIndex else {
       client.server.locks.renew(ofNode: host.nodeIndex, at: clock.now.raw)

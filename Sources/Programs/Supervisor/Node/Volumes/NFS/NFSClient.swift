@@ -53,8 +53,9 @@ final class NFSClient {
     return randomness.draw(.nodeChoice, UInt64(NFSServer.port), count)
   }
 
-  /// Draws until when something that is cached now is trusted; the time varies, as Linux doubles it while a file stays
-  /// the same.
+  /// Returns a seeded random expiry for an entry that is cached now.
+  ///
+  /// The lifetime varies, since Linux doubles it while a file stays the same.
   func expiry(after now: RawInstant) -> RawInstant {
     now + server.export.attributeTimeout >> Int64(draw().below(Self.timeoutSizes))
   }

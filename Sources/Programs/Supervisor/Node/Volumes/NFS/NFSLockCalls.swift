@@ -5,7 +5,7 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// `flock` and the locks of `fcntl` on a file that comes by NFS.
+/// Handles `flock` and the locking commands of `fcntl` on a file of an NFS mount.
 ///
 /// Taking a lock makes the client's cache of the file fresh, and giving one up flushes the file.
 struct NFSLockCalls: ServerCallHandler {

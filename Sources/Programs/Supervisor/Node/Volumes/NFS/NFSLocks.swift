@@ -47,7 +47,9 @@ final class NFSLocks {
 
   func hasAny(ofNode node: Int) -> Bool { locks.contains { $0.node == node && !$0.isAbandoned } }
 
-  /// Ends the leases that have run out and stand in the way, as Linux's courteous server does; returns their nodes.
+  /// Drops all locks of the clients whose leases have expired and that block `wanted`; returns those clients' nodes.
+  ///
+  /// An expired lease that blocks nobody stays, as with Linux's courteous server.
   func expire(for wanted: Lock, at now: RawInstant) -> [Int] {
     let late: [Int] = locks.filter {
       $0.excludes(wanted) && $0.node != wanted.node && now - (lastHeard[$0.node] ?? 0) > lease
