@@ -55,7 +55,7 @@ final class BranchLink {
     }
   }
 
-  /// Waits for the next message, while this process's other threads block in `betweenForks`; a dead peer gives `failed`.
+  /// Waits for the next message, while the other threads block in `betweenForks`; a dead peer gives `failed`.
   func receive() -> Message {
     var body: [UInt8] = []
     Brancher.betweenForks {
