@@ -1,7 +1,7 @@
 #if os(Linux)
 import OrreryLinux
 
-/// A type as which a handler can read an argument of a system call from its register.
+/// A type that a system call's argument can be converted to from its register.
 protocol CallArgument {
   init(register: Int)
 }
@@ -17,7 +17,7 @@ extension UInt32: CallArgument {}
 
 /// A trapped system call: its thread, its arguments, and the simulated kernel that it acts on.
 ///
-/// It owns neither, so a closure that is stored in the thread may keep it without a reference cycle.
+/// It owns neither the thread nor the kernel, so a closure stored in the thread may keep it without a reference cycle.
 struct CallContext {
   /// An argument of the C type `int` together with its index, so that a handler can replace it.
   struct Slot {
@@ -38,8 +38,8 @@ struct CallContext {
   /// The buffer whose address is the call's argument at an index, and whose length is the next argument.
   func buffer(_ index: Int) -> IOVector { IOVector(base: self[index], length: self[index + 1]) }
 
-  /// The buffer for a socket address that the call returns: the argument at an index, with its length's pointer in the
-  /// next.
+  /// Returns the output buffer for a socket address, from the argument at an index and the length pointer that follows
+  /// it.
   func addressBuffer(_ index: Int) -> AddressBuffer {
     AddressBuffer(self[index], length: self[index + 1])
   }

@@ -12,7 +12,8 @@ protocol CallHandler {
   init(call: CallContext)
 }
 
-/// Handlers of calls that are trapped only for real servers, and so can rely on the program having a `Host`.
+/// Handlers of calls that are trapped only for real servers, and so can rely on a `Host`, the server's simulated
+/// machine.
 protocol ServerCallHandler: CallHandler {}
 
 extension ServerCallHandler {
@@ -59,7 +60,7 @@ extension CallHandler {
     pointer.isNull || thread.write(all: values, to: pointer) ? .answer(result) : .failure(EFAULT)
   }
 
-  /// Lets the kernel execute a call that may end the waits of other threads.
+  /// Lets the real kernel execute a call that may unblock other threads, and has the scheduler recheck their waits.
   func executeChange() -> Treatment {
     kernel.scheduler.noteChange()
     return .execute
@@ -94,12 +95,14 @@ extension CallHandler {
     return max(.zero, deadline - clock.now)
   }
 
-  /// Whether a signal is pending that ends a wait, under the thread's mask or the one at an address.
+  /// Whether a pending signal interrupts a blocking call, given the signal mask at `mask`, or the thread's own if that
+  /// is null.
   func isInterrupted(under mask: Pointer<UInt64> = .null) -> Bool {
     kernel.signals.interrupts(thread, under: thread.read(mask))
   }
 
-  /// Holds the call until something changes; after a signal's handler it may begin again.
+  /// Blocks the call until a descriptor may be ready or a process has ended; a signal interrupts it, and it may then
+  /// restart.
   func awaitChange() -> Treatment { isInterrupted() ? .interrupt() : .hold(.change) }
 
   /// Decides a poll that has found nothing ready: it waits, or a signal interrupts it; nil if its timeout has passed.

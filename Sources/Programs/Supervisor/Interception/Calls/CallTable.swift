@@ -2,8 +2,9 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The table of system calls for Maelstrom nodes or for real servers, from which the seccomp filter and the dispatch
-/// come.
+/// The table of all system calls, from which the seccomp filter is compiled and trapped calls are dispatched.
+///
+/// There is one for real servers, and one for Maelstrom nodes, which are programs that talk through stdin and stdout.
 final class CallTable: Sendable {
   /// The system calls under one heading of the generated reference page.
   struct Section: Sendable {
@@ -37,8 +38,10 @@ final class CallTable: Sendable {
 
   static func of(_ host: Host?) -> CallTable { host == nil ? ofNodes : ofServers }
 
-  /// The row for a system call number, of whose register Linux ignores the upper half; an unknown call gets a row that
-  /// refuses it.
+  /// Returns the table's row for the system call number in a register; an unknown call gets a row that fails with
+  /// `ENOSYS`.
+  ///
+  /// As in Linux, the upper half of the register is ignored.
   static func row(of register: Int) -> SystemCall {
     let number = Int(Int32(truncatingIfNeeded: register))
     if byNumber.indices.contains(number), let row = byNumber[number] { return row }
@@ -49,8 +52,9 @@ final class CallTable: Sendable {
     isForServers ? row.forServers : row.forNodes
   }
 
-  /// Compiles the seccomp filter; with `showingAnswers` it also traps the calls that it could answer itself, for the
-  /// call log.
+  /// Compiles the seccomp filter to BPF instructions.
+  ///
+  /// With `showingAnswers` it also traps the calls that it could answer itself, so that the call log shows them.
   func filter(showingAnswers: Bool) -> [UInt] {
     CallFilter.instructions(
       for: Self.byNumber.map { row in
@@ -67,7 +71,9 @@ final class CallTable: Sendable {
     if case .trap(.poll, _) = handling(of: row).action { true } else { false }
   }
 
-  /// Whether a trapped call can run unchanged, because it stopped only to record `UnrestoredState` or for lack of a
+  /// Whether a call at which a thread has stopped needs no handler, and can run unchanged in the real kernel.
+  ///
+  /// Such a call stops only to record state that snapshots cannot restore, or because its process has no seccomp
   /// filter.
   func isNative(_ row: SystemCall, for thread: TracedThread) -> Bool {
     if case .allow = handling(of: row).action { return true }
@@ -75,7 +81,8 @@ final class CallTable: Sendable {
       && !row.conditions.contains { $0.holds(in: thread.registers) }
   }
 
-  /// Whether a thread's call is decided as soon as it is trapped, without taking time or ending the thread's turn.
+  /// Whether a call is handled as soon as it is trapped, without taking virtual time or letting another thread be
+  /// scheduled.
   func isImmediate(_ row: SystemCall, in context: CallContext) -> Bool {
     if context.kernel.host?.mounts.isEmpty == false, case .trap = handling(of: row).action,
       !VolumeCalls(context).targets.isEmpty

@@ -3,7 +3,8 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// The fault of running out of descriptors: while it is in effect, a node's processes cannot open more than they had.
+/// The injected fault of running out of file descriptors, under which a process cannot exceed its earlier peak of open
+/// ones.
 ///
 /// The real `RLIMIT_NOFILE` would not do: it limits numbers rather than counts, and a program can raise it.
 struct DescriptorLimit {
@@ -11,11 +12,11 @@ struct DescriptorLimit {
     open openat creat socket accept accept4 dup fcntl epoll_create epoll_create1 eventfd eventfd2 timerfd_create
     signalfd signalfd4 inotify_init inotify_init1 memfd_create pidfd_open pipe pipe2 socketpair
     """.split(whereSeparator: \.isWhitespace)
-  /// More than `failures` failed `accept` calls in a row, each within `gap` of the last, count as a busy loop.
+  /// The threshold of a busy loop: more than `failures` failed `accept` calls in a row, each within `gap` of the last.
   private static let spin: (failures: Int, gap: Nanoseconds) = (300, .milliseconds(50))
 
   var isInEffect: Bool = false
-  /// The name of the first call that the limit has failed since the host last collected it.
+  /// The name of the first system call that the limit has failed since the node's `Host` last took this value.
   var failedCall: String?
   var isSpinning: Bool = false
   private var streak: (count: Int, until: ProgramInstant) = (0, .start)
@@ -42,9 +43,9 @@ struct DescriptorLimit {
     }
   }
 
-  /// Whether a call opens a file in Orrery's output folder, which the limit spares.
+  /// Whether a call opens a file in Orrery's output folder, which is exempt from the limit.
   ///
-  /// No fault reaches the file of assertions and reports, since a missing line would be a false verdict.
+  /// The program writes its assertions and reports there, and a line lost to a fault would cause a false verdict.
   private static func opensReports(_ call: CallContext) -> Bool {
     guard call.name.hasPrefix("open") else { return false }
     let path: Pointer<UInt8> = call[call.name == "open" ? 0 : 1]

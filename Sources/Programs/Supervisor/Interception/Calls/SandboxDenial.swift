@@ -1,10 +1,10 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// Detects that a privileged call fails only because a node's root is merely root of a user namespace.
+/// Detects that a privileged call fails only because the node's root user is merely root of a user namespace.
 ///
-/// Such a failure is reported as an unsimulated feature. A caller without the capability would fail on Linux too, so
-/// its failure is not.
+/// Such a failure is reported as an unsimulated feature. The failure of a caller without the capability is not
+/// reported, since it would happen on Linux too.
 struct SandboxDenial: Sendable {
   private static let all: [(calls: String, denial: SandboxDenial)] = [
     (
@@ -53,7 +53,8 @@ struct SandboxDenial: Sendable {
     return SystemCall.Handling(support: handling.support, action: action)
   }
 
-  /// The name by which a programmer knows the call.
+  /// Returns the name under which a denied call is reported, which is the one that programmers know, such as
+  /// `setrlimit`.
   private static func refusal(of call: CallContext) -> String {
     switch call.name {
     case "ioctl": "ioctl 0x\(String(call[1] as UInt32, radix: 16))"

@@ -39,7 +39,8 @@ struct AddressBuffer {
 }
 
 extension Transfer {
-  /// Where the control messages of `sendmsg` or `recvmsg` lie; nil if there is no room for any.
+  /// The address of the control messages of `sendmsg` or `recvmsg` in the program's memory; nil if there is no room for
+  /// any.
   func controlBuffer(in thread: TracedThread) -> Pointer<UInt8>? {
     guard case .message(let pointer, _) = self, let header = thread.read(pointer),
       header.controlLength > 0, !header.control.isNull

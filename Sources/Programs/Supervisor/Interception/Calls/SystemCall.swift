@@ -20,16 +20,18 @@ final class SystemCall: Sendable {
 
   /// How a trapped call affects virtual time and the order of threads.
   enum Timing: Sendable {
-    /// The call takes virtual time, and another thread may run first.
+    /// The call takes virtual time and is a scheduling point, so another thread may run before it is handled.
     case step
-    /// The call is a `step` that polls, such as a reading of the clock; a loop of only such calls is busy waiting.
+    /// The call is timed like `step`, and is a poll such as a reading of the clock; a loop of only such calls is busy
+    /// waiting.
     case poll
-    /// The call takes no time, and no other thread runs unless it has to wait; so trapping it changes no run.
+    /// The call takes no virtual time, and no other thread runs unless it blocks; so trapping it changes no run.
     case immediate
     case immediateIf(@Sendable (CallContext) -> Bool)
   }
 
-  /// How a system call is treated for one kind of program: Maelstrom nodes or real servers.
+  /// How a system call is treated for one kind of program: real servers, or Maelstrom nodes, which talk through stdin
+  /// and stdout.
   struct Handling: Sendable {
     enum Action: Sendable {
       case allow
@@ -53,13 +55,13 @@ final class SystemCall: Sendable {
       Handling(support: .partial, action: .trap(timing, handler))
     }
 
-    /// The handling of a call that fails with an errno, and that findings then name as not simulated.
+    /// The handling of a call that fails with an errno, and that failure reports then name as not simulated.
     static func refused(with code: Int32) -> Handling {
       Handling(
         support: .refused, action: .trap(.immediate) { $0.kernel.refuse($0.name, with: code) })
     }
 
-    /// The handling of a call that fails as on an older kernel; programs are prepared for that, so no finding names it.
+    /// The handling of a call that fails as on an older kernel; programs are prepared for that, so it is not reported.
     static func missing(with code: Int32) -> Handling {
       Handling(support: .refused, action: .answer(code))
     }
@@ -88,7 +90,8 @@ final class SystemCall: Sendable {
   let arguments: [ArgumentFormat]
   let forNodes: Handling
   let forServers: Handling
-  /// The tests of arguments of which one must hold for the call to be trapped; with none, it is always trapped.
+  /// The conditions on the arguments, of which one must hold for the call to be trapped; with none, it is always
+  /// trapped.
   let conditions: [Condition]
   /// The state that the call creates in the real kernel and that a snapshot cannot restore; nil if it creates none, or
   /// snapshots detect it themselves.
@@ -99,7 +102,8 @@ final class SystemCall: Sendable {
   /// The call's differences from Linux, in Markdown, for the reference page.
   let note: String
 
-  /// Creates a row of the table; `all` is the handling for whichever of `nodes` and `servers` is not given.
+  /// Creates a row of the table; `all` is the handling for whichever of `nodes` (Maelstrom nodes) and `servers` is not
+  /// given.
   init(
     _ name: String, _ arguments: [ArgumentFormat], probe: String? = nil, all: Handling = .native,
     nodes: Handling? = nil, servers: Handling? = nil,

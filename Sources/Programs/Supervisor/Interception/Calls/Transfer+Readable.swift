@@ -4,9 +4,9 @@ import OrreryLinux
 extension Transfer {
   private static let pageSize: Int = 4_096
 
-  /// How many of a write's first bytes lie in readable memory; Linux writes those, and fails if there are none.
+  /// How many of a write's first `limit` bytes lie in readable memory; Linux writes those, and fails if there are none.
   ///
-  /// It reads one byte of each page, so a usual write costs one call.
+  /// It reads one byte of each page, so checking a usual write costs one system call.
   func readableCount(of limit: Int, in thread: TracedThread) -> Int {
     var (samples, starts, total): ([IOVector], [Int], Int) = ([], [], 0)
     for buffer in buffers(in: thread) ?? [] {

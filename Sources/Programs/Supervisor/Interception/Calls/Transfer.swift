@@ -29,7 +29,8 @@ enum Transfer {
     }
   }
 
-  /// Whether the call would block on a real pipe or socket that is not ready.
+  /// Whether the call blocks if the real pipe or socket is not ready; `copy` is the supervisor's duplicate of its
+  /// descriptor.
   func mayWait(on copy: Descriptor) -> Bool { flags & MSG_DONTWAIT == 0 && copy.isBlocking }
 
   /// The socket address to which a write is sent; null if the call names none.

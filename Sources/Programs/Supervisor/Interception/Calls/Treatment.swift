@@ -10,13 +10,15 @@ enum Treatment {
   case rewrite(call: RealCall? = nil, arguments: [Int: Int] = [:], finish: (Int) -> Int = { $0 })
   /// The call is skipped, and returns this result, which for a failure is a negated errno.
   case answer(Int)
-  /// A signal ends the call's wait; the call restarts after a handler with `SA_RESTART`, or with `restartsAlways` after
-  /// any.
+  /// A signal interrupts the call, which restarts after a handler with `SA_RESTART`, or after any handler if
+  /// `restartsAlways`.
   case interrupt(restartsAlways: Bool = false)
-  /// The thread stays at its stop and waits; the call is decided again when the wait may be over.
+  /// The call blocks: the thread stays in its ptrace stop, and the call is decided again when the wait may be over.
   case hold(TracedThread.Wait)
-  /// The thread stays at its stop until the simulation's time has caught up with the program's; then the call is
-  /// decided again.
+  /// The thread stays stopped until the simulation's time has caught up with the program's clock, which may run ahead
+  /// of it.
+  ///
+  /// Then the call is decided again.
   case postpone
 
   static func failure(_ code: Int32) -> Treatment { .answer(-Int(code)) }

@@ -3,12 +3,12 @@ import OrreryLinux
 
 /// State that a system call creates in the real kernel, and that a snapshot does not restore.
 ///
-/// Such a call is always trapped for a server. No snapshot is taken while its state may exist, and a run from a
-/// snapshot that would leave it to the next such run is made from the start instead.
+/// Such a call is always trapped for a server. No snapshot is taken while its state may exist. If a run that began at a
+/// snapshot would leak the state to the next run from that snapshot, it is repeated from the start instead.
 struct UnrestoredState: Sendable {
   typealias Condition = @Sendable (CallContext) -> Bool
 
-  /// The state in words that follow "a process has", for the note that says why a run has no snapshot.
+  /// A phrase for the state that completes "a process has …", in the note that says why a run has no snapshot.
   let name: String
   private let outlivesProcess: Bool
   private let isMade: Condition

@@ -5,8 +5,8 @@ import OrreryPlatform
 
 /// Lays out the address space of a process that has just called exec, with randomisation that comes from the seed.
 ///
-/// The kernel's own is off, but its layout still varies with its version. All addresses stay in the ranges that Linux's
-/// randomisation uses, on which the sanitizers rely.
+/// The kernel's own randomisation is off, but its layout still varies with its version. All addresses stay in the
+/// ranges that Linux's randomisation uses, on which the sanitizers rely.
 struct AddressLayout {
   private enum Part: UInt64 {
     case program, heap, stack, smallMappings, largeMappings
@@ -22,7 +22,7 @@ struct AddressLayout {
   private let mappings: [Mapping]
   private let program: [Range<Int>]
   private let loader: [Range<Int>]
-  /// How far the program has been moved.
+  /// How many bytes `moveProgram` has shifted the executable's mappings by.
   private var distance: Int = 0
 
   init(of mappings: [Mapping], stack: InitialStack, draw: Draw, by inject: ExecInjector) {
@@ -71,7 +71,7 @@ struct AddressLayout {
   /// Reserves the top of the `mmap` area down to a seeded address, which hides the size and address of the kernel's own
   /// mappings.
   ///
-  /// The filling counts against `RLIMIT_AS` and `RLIMIT_MEMLOCK`, so it is small.
+  /// The reserved range counts against `RLIMIT_AS` and `RLIMIT_MEMLOCK`, so it is small.
   func reserveTop() {
     // Exec maps a static, position-independent program where it would map the loader.
     let file: [Range<Int>] = loader.isEmpty && distance != 0 ? program : loader
@@ -126,7 +126,7 @@ struct AddressLayout {
     step * Int(draw.purpose(part.rawValue).below(UInt64(limit / step)))
   }
 
-  /// The mappings of the file at an address, with the zeroed memory that follows them.
+  /// The address ranges of the ELF file that is mapped at an address, including the zeroed memory that follows them.
   private static func segments(ofFileAt address: Int, among mappings: [Mapping]) -> [Range<Int>] {
     guard let path = mappings.first(where: { $0.addresses.contains(address) })?.path else {
       return []

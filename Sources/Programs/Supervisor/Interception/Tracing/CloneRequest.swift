@@ -6,7 +6,7 @@ import OrreryPlatform
 ///
 /// The ptrace event does not tell a thread from a process: Linux chooses it by the exit signal.
 struct CloneRequest {
-  /// The `CLONE_` flags that the supervisor must follow.
+  /// The `CLONE_` flags that the supervisor must track.
   enum Flag: Int {
     case memory = 0x100
     case workingDirectory = 0x200
@@ -29,7 +29,7 @@ struct CloneRequest {
   private var flags: Int = 0
   private(set) var exitSignal: Int32 = SIGCHLD
 
-  /// Reads the request of a thread that has stopped at the birth of its child.
+  /// Reads the request from a thread that is stopped at the ptrace event for its new child.
   init(of thread: TracedThread) {
     thread.transferRegisters(.getRegisters)
     if thread.registers.call == RealCall.clone.number {

@@ -4,8 +4,9 @@ import OrreryLinux
 import OrreryPlatform
 
 extension CodePatch {
-  /// Writes the replacement bytes, or the original ones, into a range of a file's code that a thread has mapped at an
-  /// address.
+  /// Applies or undoes the patches in a range of a file's code that a thread has mapped at an address.
+  ///
+  /// `byte` selects what is written: the replacement bytes or the original ones.
   static func write(
     _ byte: KeyPath<CodePatch, UInt8>, in file: Descriptor, at offsets: Range<Int>, to address: Int,
     of thread: TracedThread
@@ -16,7 +17,8 @@ extension CodePatch {
     }
   }
 
-  /// Writes the replacement bytes, or the original ones, into all code files among a thread's mappings.
+  /// Applies or undoes the patches in all code files among a thread's mappings; `byte` selects replacement or original
+  /// bytes.
   static func write(
     _ byte: KeyPath<CodePatch, UInt8>, in mappings: [Mapping], of thread: TracedThread
   ) {
@@ -32,8 +34,8 @@ extension CodePatch {
 }
 
 extension TracedThread {
-  /// Emulates the instruction, such as `rdtsc` or `cpuid`, at which the thread got a signal; false if it is no
-  /// `ProcessorQuery`.
+  /// Emulates the `rdtsc`, `cpuid`, `rdrand` or similar instruction at which the thread got a signal; false for any
+  /// other.
   func answerQuery(after signal: Int32, by kernel: SimulatedKernel) -> Bool {
     transferRegisters(.getRegisters)
     guard let read = instruction(at: registers.instruction), let query = read.query(raising: signal)

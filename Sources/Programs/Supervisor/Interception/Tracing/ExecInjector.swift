@@ -6,7 +6,7 @@ import OrreryPlatform
 ///
 /// Unlike the `Injector` of snapshots, it works during a run: the process may be interrupted or killed meanwhile.
 final class ExecInjector {
-  /// The most ptrace stops to wait through for one injected call: its entry, the filter and its exit, and some for
+  /// The most ptrace stops to wait through for one injected call: its entry, its seccomp stop, its exit, and some for
   /// SIGSTOP.
   private static let mostStops: Int = 8
 

@@ -36,7 +36,8 @@ extension HandOver {
     isDue = false
   }
 
-  /// Prepares a held thread for running untraced: turns the trap of `rdtsc` off, and moves it back before its call.
+  /// Prepares a thread that is stopped in a call for running untraced: stops trapping `rdtsc`, and rewinds it to before
+  /// the call.
   private func rewind(_ thread: TracedThread, with reaper: Reaper) {
     guard let call = thread.call else { return }
     let original: Registers = thread.registers

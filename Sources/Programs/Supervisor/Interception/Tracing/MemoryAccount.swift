@@ -8,7 +8,8 @@ import OrreryPlatform
 /// Pages of files do not count, since the kernel can drop them. An exact count walks the page tables, so it is
 /// made only when a quick one, which counts a shared page for every process, exceeds the limit.
 struct MemoryAccount {
-  /// A copy on write changes no quick count, so the exact one is repeated after this much virtual time.
+  /// The virtual time after which the exact count is repeated, since a copy on write uses memory without changing the
+  /// quick count.
   private static let interval: Nanoseconds = .milliseconds(100)
   /// The prefixes of the names that shared memory has in `/proc/PID/maps`.
   static let sharedNames: [String] = [
@@ -24,9 +25,11 @@ struct MemoryAccount {
   /// How much longer the program has to run, in real time, before it can have reached its memory limit and is measured
   /// again.
   private var respite: Duration = .zero
-  /// An upper bound on the bytes that are missing from both counts because the program shares them with its snapshots.
+  /// An upper bound on the bytes that the program shares with its forked snapshots, and that are thus missing from its
+  /// own count.
   private var frozen: Int = 0
-  /// When the memory was last counted exactly, and the quick count above which the exact one could exceed the limit.
+  /// When the memory was last counted exactly, and the quick count (resident bytes) above which it could exceed the
+  /// limit.
   private var last: (time: ProgramInstant, ceiling: Int)?
   /// The files from `memfd_create`, which take memory without being mapped.
   private var files: [(process: TracedProcess, number: Int32, inode: Inode)] = []
@@ -35,7 +38,7 @@ struct MemoryAccount {
     limit = limits.memory << 20
   }
 
-  /// Whether the count is only an upper bound, as it is after a snapshot.
+  /// Whether the measured memory usage is only an upper bound, as it is after a snapshot.
   var isEstimate: Bool { frozen > 0 }
 
   mutating func addFile(_ number: Int32, of process: TracedProcess) {

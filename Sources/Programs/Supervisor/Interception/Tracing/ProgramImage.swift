@@ -7,9 +7,9 @@ import OrreryPlatform
 /// Makes a process deterministic right after exec, before its first instruction.
 ///
 /// Its addresses and the random bytes on its stack are seeded, and the vDSO is patched so that it reads no real clock.
-/// Most trapped calls would be `clock_gettime`, so that one reads the virtual time from three words on the stack, which
-/// the supervisor writes before it resumes the process: the readings that are left before one traps, the monotonic
-/// time, and the offset of the wall clock.
+/// Most trapped calls would be `clock_gettime`, so that function reads the virtual time from three words on the stack,
+/// which the supervisor writes before it resumes the process: the number of readings left before one traps, the
+/// monotonic time, and the offset of the wall clock.
 struct ProgramImage {
   /// The three words on a process's stack from which its patched vDSO reads the virtual time.
   struct ClockWords: BitwiseCopyable {
@@ -20,7 +20,7 @@ struct ProgramImage {
 
   /// How many readings of the clock the vDSO answers before one traps.
   ///
-  /// Each takes 5 ns, so together they take less than one trapped call.
+  /// Each takes 5 ns of virtual time, so together they take less than one trapped call.
   static let fastReadings: Int64 = 32
 
   /// The offsets of the vDSO's functions and of its section headers, which are the same in every process.
@@ -48,8 +48,9 @@ struct ProgramImage {
   }
 
   let thread: TracedThread
-  /// Whether the process belongs to a real server; a Maelstrom node traps at each `gettimeofday`, on which its released
-  /// seeds depend.
+  /// Whether the process belongs to a real server, whose `gettimeofday` the vDSO answers without a trap.
+  ///
+  /// A Maelstrom node traps at each such call, since its published seeds depend on that.
   let isOfServer: Bool
   private let hasHooks: Bool
 

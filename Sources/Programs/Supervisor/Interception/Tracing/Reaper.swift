@@ -17,7 +17,8 @@ struct Reaper {
 
   let kernel: SimulatedKernel
 
-  /// The next stop or death of one thread, or else of any of the program; nil if none is left.
+  /// Waits for the next stop or death of the thread `one`, or of any thread of the program if that is nil; nil if none
+  /// is left.
   func nextReport(of one: pid_t? = nil) -> Report? { Self.report(of: one ?? -kernel.table.group) }
 
   /// The next stop or death among the threads that the first argument of `waitpid` selects.
@@ -30,7 +31,7 @@ struct Reaper {
     }
   }
 
-  /// Waits until every thread of a dying process is gone, so that its end is one step.
+  /// Waits until every thread of a dying process is gone, so that no other thread sees the process half dead.
   func awaitEnd(of process: TracedProcess) {
     let children: [TracedProcess] = kernel.table.processes.filter {
       $0.parent === process && !$0.hasEnded
@@ -50,7 +51,8 @@ struct Reaper {
     }
   }
 
-  /// Removes a dead thread from the table, and ends its process if it was the first thread, which Linux reports last.
+  /// Removes a dead thread from the process table, and ends its process if it was the main thread, which Linux reports
+  /// last.
   func handleDeath(_ death: Report) {
     assert(!death.isStop, "stops go to the tracer")
     guard let thread = kernel.table.removeThread(death.thread) else { return }
@@ -97,7 +99,7 @@ struct Reaper {
 
   /// Reaps the zombie children of an ended process.
   ///
-  /// If Orrery is a subreaper (see `Orphans`) they are now its own, and would report their deaths again.
+  /// If Orrery is a subreaper (see `Orphans`) they become its own children, and would report their deaths again.
   private func reapZombies(of parent: TracedProcess) {
     for child in kernel.table.processes
     where child.parent === parent && child.hasEnded && !child.isReaped {

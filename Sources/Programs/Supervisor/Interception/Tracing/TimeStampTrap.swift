@@ -2,11 +2,12 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Lets `rdtsc` trap in the supervisor's thread too, as it does in the programs.
+/// Makes `rdtsc` trap in the supervisor's thread too, as it does in the traced programs, to keep context switches
+/// cheap.
 ///
-/// Otherwise each switch between them changes a control register, which under a hypervisor doubles the
-/// cost of a trapped call. The work must not read a clock, so signals, whose handlers may, are blocked; and
-/// nothing is done under `LD_PRELOAD`, since some allocators do.
+/// Otherwise each switch between them changes a control register, which under a hypervisor doubles the cost of a
+/// trapped call. The supervisor must not read a clock meanwhile, so signals, whose handlers may, are blocked. The trap
+/// stays off under `LD_PRELOAD`, since some allocators read clocks.
 enum TimeStampTrap {
   private static let isSafe: Bool = Architecture.sharesCounterTrap && getenv("LD_PRELOAD") == nil
   /// `PR_SET_TSC`, and its two modes.

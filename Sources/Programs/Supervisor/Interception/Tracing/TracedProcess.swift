@@ -9,14 +9,16 @@ final class TracedProcess {
   static let leastVirtualIdentifier: pid_t = 5_000_000
 
   private(set) var identifier: pid_t
-  /// The stand-in for which the process's parent waits; nil unless both were restored from a snapshot.
+  /// The stand-in child that the parent waits for in place of this process; nil unless both were restored from a
+  /// snapshot.
   var proxy: ProxyChild?
-  /// Whether the process was restored from a snapshot, so that its real parent is the frozen process that it was forked
-  /// from.
+  /// Whether the process was restored from a snapshot, so that its real parent is the suspended original that it was
+  /// forked from.
   private(set) var isRestored: Bool = false
   /// What `getpid` returns: the same in every run, and beyond every real process ID.
   let virtualIdentifier: pid_t
-  /// The parent process; nil for the first process and for a command.
+  /// The parent process; nil for the program's first process, and for a command that Orrery has started beside the
+  /// program.
   ///
   /// An orphan keeps its ended parent, unless a subreaper adopts it.
   var parent: TracedProcess?
@@ -24,7 +26,8 @@ final class TracedProcess {
   /// group.
   var session: Int
   var group: Int
-  /// Whether the process runs under the seccomp filter; without it, it stops at every call, as `HandOver` needs.
+  /// Whether the process runs under the seccomp filter; without it, it stops at every call, and can be released to a
+  /// debugger.
   let hasFilter: Bool
   /// Measures the process's resident memory; nil once it has ended, since a zombie must not cost the supervisor
   /// descriptors.
@@ -38,7 +41,7 @@ final class TracedProcess {
   var files: DescriptorTable
   /// The executable and libraries that the process has loaded, if breakpoints are in use.
   var code: [LoadedCode]
-  /// How many threads the program had started when this process's preemption sites last got their breakpoints.
+  /// How many threads the program had started when breakpoints for preemption were last planted in this process's code.
   var threadsSeen: Int = 0
   var hasDormantSites: Bool = false
   /// How often the process has called `nanosleep` with no other call between.
@@ -55,8 +58,8 @@ final class TracedProcess {
   /// The signal that the parent gets when this process ends, or zero; unless it is `SIGCHLD`, a plain wait ignores the
   /// process.
   var exitSignal: Int32 = SIGCHLD
-  /// When input, and not a timeout, last ended a wait of this process for a descriptor or a child, by the monotonic
-  /// clock.
+  /// The monotonic time at which this process last woke from waiting for a descriptor or a child, other than by a
+  /// timeout.
   var lastInput: RawInstant?
   /// The process's users, groups and capabilities; nil while they are still those of the node's user.
   var credentials: Credentials?
@@ -80,10 +83,11 @@ final class TracedProcess {
     handle = Descriptor(owning: Int32(RealCall.openProcess(Int(identifier), 0)))
   }
 
-  /// The real ID that the process's parent waits for, which is that of its `proxy` after a snapshot was restored.
+  /// The real process ID that the parent waits for, which is that of the stand-in `proxy` after a snapshot was
+  /// restored.
   var childIdentifier: pid_t { proxy?.identifier ?? identifier }
 
-  /// Makes this record stand for a real fork of the process, when a snapshot is restored.
+  /// Points this record at the forked process that replaces the original when a snapshot is restored.
   func move(to fork: pid_t) {
     assert(!hasEnded, "a snapshot has no zombies")
     (identifier, proxy, isRestored, memory) = (fork, nil, true, MemoryGauge(of: fork))

@@ -77,7 +77,8 @@ extension TracedThread {
     return code.flatMap { Instruction($0) }
   }
 
-  /// Changes an aligned value in memory that the process may only execute.
+  /// Overwrites an aligned value in the process's code through ptrace, which works although that memory is not
+  /// writable.
   func overwriteCode<Unit: FixedWidthInteger & UnsignedInteger>(with unit: Unit, at address: Int) {
     guard let word: Int = read(Pointer(address & ~7)) else { return }
     let shift: Int = 8 * (address & 7)

@@ -2,20 +2,21 @@
 import OrreryLinux
 
 extension TracedThread {
-  /// The time that the vDSO shows may be this far behind, which saves a write to the process at most calls.
+  /// The most nanoseconds by which the time in the vDSO may lag, which saves a write to the process's memory at most
+  /// calls.
   private static let mostStaleness: RawDuration = 2_000
 
-  /// How often the thread's process can still read the clock in the vDSO; negative once a reading has trapped.
+  /// How many more clock readings the process's vDSO answers without a trap; negative once a reading has trapped.
   var fastReadingsLeft: Int64 { process.clockAddress.flatMap { read($0) }?.readingsLeft ?? 0 }
 
-  /// Advances the clock for a stop that is no system call and does not end the thread's turn, such as `rdtsc`.
+  /// Advances the virtual clock for a trapped instruction such as `rdtsc`, after which the same thread keeps running.
   func chargeWithinTurn(by clock: VirtualClock, isPolling: Bool) {
     guard clock.charge(isPolling: isPolling) else { return }
     load.noteCall(readings: isPolling ? 1 : 0)
     if let debt = load.takeDebt() { clock.spend(clock.varying(debt)) }
   }
 
-  /// Writes the time to where the vDSO reads it, unless the program could hardly tell that it is stale.
+  /// Writes the virtual time to where the process's vDSO reads it, unless the value there is still recent enough.
   func publishTime(of kernel: SimulatedKernel, isPolling: Bool) {
     guard let address = process.clockAddress else { return }
     let now: RawInstant = kernel.clock.reading(of: .monotonic)

@@ -4,7 +4,7 @@ import OrreryPlatform
 
 /// A thread of a supervised program, which is in a ptrace stop unless it is the one thread that runs.
 final class TracedThread {
-  /// What ends a wait, besides its deadline and a signal.
+  /// The event that a blocked thread waits for, besides its deadline and a signal.
   enum Wait: Equatable {
     case nothing
     /// The thread waits until a descriptor may have become ready, or a process has ended.
@@ -16,13 +16,13 @@ final class TracedThread {
     var isOnFutex: Bool { if case .futex = self { true } else { false } }
   }
 
-  /// What the supervisor remembers about a call while the thread is held in it.
+  /// The state of a trapped system call, which the supervisor keeps while the thread is stopped or blocked in it.
   struct Call {
     let row: SystemCall
     /// Whether the thread has already had to wait in this call.
     var hasWaited: Bool = false
     var deadline: ProgramInstant?
-    /// Whether the call is a non-blocking poll that is made to wait because so many before it were empty.
+    /// Whether the call is a non-blocking poll that is made to wait, because many polls in a row have found nothing.
     var isDozing: Bool = false
     /// The call's result, if that is already decided, as when another thread has woken a futex waiter.
     var result: Int?
@@ -37,21 +37,22 @@ final class TracedThread {
     var standIn: Descriptor?
     /// The simulated fsync for which the call waits.
     var sync: SyncQueue.Sync?
-    /// Whether the call names a file of a shared volume.
+    /// Whether the call names a file on a volume that several nodes share.
     var usesVolume: Bool = false
     /// The request to an NFS server for whose answer the call waits.
     var request: NFSRequest?
-    /// Whether an NFS server has denied the call a lock; a signal ends the wait for a lock, but not that for the
-    /// server.
+    /// Whether an NFS server has denied the call a lock; a signal interrupts the wait for a lock, but not one for the
+    /// server's reply.
     var wasDeniedLock: Bool = false
-    /// The offset at which the call appends, if its node's NFS cache has missed the appends of another node.
+    /// The file size that the NFS client has cached, at which the call appends even if another node has appended since.
     var staleEnd: Int?
   }
 
   /// The work that is left for when the real kernel has executed a call: mapping its result and restoring its
   /// arguments.
   struct Sequel {
-    /// The result with which `finish` makes the thread repeat its call; no errno is that large.
+    /// The special result by which `finish` makes the thread repeat its system call; it lies outside the range of
+    /// errnos.
     static let again: Int = -4_096
 
     /// The registers before the call was rewritten, if it was.
@@ -67,7 +68,7 @@ final class TracedThread {
   let process: TracedProcess
   /// The thread's position, from one, in the order in which its program has started threads and processes.
   var number: Int = 0
-  /// Whether the thread has already been stalled before its next turn, so that it is not stalled twice.
+  /// Whether the scheduler has already delayed the thread before its next time slice, so that it is not delayed twice.
   var hasWaitedForTurn: Bool = false
   var registers: Registers = Registers()
   /// The trapped call at which the thread is stopped; nil at any other stop.
@@ -78,17 +79,18 @@ final class TracedThread {
   /// Whether a signal was sent to the thread or its process since the thread last ran.
   var mayHaveSignal: Bool = false
   var hasCalledExec: Bool = false
-  /// Whether the `Interrupter` has sent the thread a SIGSTOP that it has not reported yet.
+  /// Whether the thread was sent a SIGSTOP to interrupt a long computation, and has not reported that stop yet.
   var awaitsInterruption: Bool = false
   var preemption: Preemptor.ThreadState = Preemptor.ThreadState()
   var load: ThreadLoad = ThreadLoad()
   var sequel: Sequel?
   var attempt: LockCalls.Attempt?
   var traits: ThreadTraits = ThreadTraits()
-  /// The registers with which the kernel restarts a call that was just answered with EINTR.
+  /// The registers that make the kernel restart a call that was just answered with EINTR; they are set if a signal is
+  /// delivered.
   var restart: Registers?
 
-  /// Creates a thread's record; without a virtual ID it is the first thread, and has that of its process.
+  /// Creates a thread's record; without a virtual ID it is the main thread, and has the virtual ID of its process.
   init(_ identifier: pid_t, virtual: pid_t? = nil, of process: TracedProcess) {
     (self.identifier, originalIdentifier, self.process) = (identifier, identifier, process)
     virtualIdentifier = virtual ?? process.virtualIdentifier
@@ -102,7 +104,7 @@ final class TracedThread {
     call?.standIn = nil
   }
 
-  /// Whether the thread is stopped at a certain system call, or waits in it.
+  /// Whether the thread is stopped or blocked in the given system call.
   func isIn(_ other: RealCall) -> Bool { call?.row.number == other.number }
 
   /// Whether the thread's current call is a new try of the blocking lock or IPC call in `attempt`.
@@ -126,8 +128,9 @@ final class TracedThread {
     preemption.noteWait()
   }
 
-  /// Sets the thread's registers so that its trapped call gets a treatment when it is resumed; the treatment must not
-  /// be a wait.
+  /// Sets the thread's registers so that the supervisor's decision on its trapped call takes effect when it is resumed.
+  ///
+  /// The decision must not be `hold` or `postpone`.
   func apply(_ treatment: Treatment) {
     switch treatment {
     case .execute: return

@@ -17,7 +17,8 @@ final class Tracer {
   /// The IDs of new threads whose first stop was reported before their parent's `clone` event.
   private var earlyStops: [pid_t] = []
 
-  /// Whether a timer or another thread could have acted when a thread was stopped at the spin limit.
+  /// Whether a timer or another thread could have acted when a thread was stopped for computing beyond the
+  /// `spin_limit`.
   private(set) var hasStarvedOthers: Bool = false
 
   init(of kernel: SimulatedKernel, watchdog: Watchdog) {
@@ -40,8 +41,9 @@ final class Tracer {
     prepareImage(of: thread)
   }
 
-  /// Begins to trace a command that was started beside the program, and returns its number; `output` is the pipe of its
-  /// log.
+  /// Begins to trace an extra command that was started beside the program, and returns the command's number.
+  ///
+  /// `output` is the pipe to which the command writes its log.
   func adopt(command identifier: pid_t, writingTo output: Descriptor) throws(ProgramFailure) -> Int
   {
     if let report = reaper.nextReport(of: identifier), !report.isStop {
@@ -56,10 +58,10 @@ final class Tracer {
     return number
   }
 
-  /// Decides a thread's call and lets it run to its next one; returns false if the simulation's time must catch up
-  /// first.
+  /// Gives a thread one time slice (a turn): decides its pending system call, and runs it to its next scheduling point.
   ///
-  /// A call is decided just before its thread runs, so what was ready then still is.
+  /// Returns false if the simulation's time must first catch up with the program's. A call is decided just before its
+  /// thread runs, so what was ready then still is.
   func takeTurn(of thread: TracedThread) -> Bool {
     assert(thread.isRunnable, "the scheduler picks only runnable threads")
     guard kernel.stalls?.holds(thread, in: kernel) != true else { return true }
@@ -125,7 +127,7 @@ final class Tracer {
     return nil
   }
 
-  /// Acts on a stop during a thread's turn; returns whether the turn goes on.
+  /// Handles a ptrace stop that is reported while a thread runs; returns whether that thread's time slice continues.
   private func follow(_ report: Reaper.Report, of thread: TracedThread) -> Bool {
     assert(report.isStop, "deaths go to the reaper")
     let isEntry: Bool =
@@ -152,7 +154,7 @@ final class Tracer {
     return trap(thread)
   }
 
-  /// Lets a stopped thread run on unless it was preempted; returns whether its turn goes on.
+  /// Resumes a stopped thread unless it was preempted; returns whether its time slice continues.
   private func goOn(_ thread: TracedThread, after outcome: Preemptor.Outcome) -> Bool {
     switch outcome {
     case .isPreempted: return false
@@ -165,22 +167,24 @@ final class Tracer {
     return true
   }
 
-  /// Resumes a thread after an emulated instruction, unless it is preempted for looping on such; returns whether its
-  /// turn goes on.
+  /// Resumes a thread after an emulated instruction, or preempts it if it loops on those; returns whether its time
+  /// slice continues.
   private func goOn(afterStopOf thread: TracedThread) -> Bool {
     watchdog.interrupter.noteProgress()
     return goOn(thread, after: preemptor.noteStop(of: thread))
   }
 
-  /// Whether it is safe to wait for a running thread alone, which spares the kernel a look at all tracees.
+  /// Whether `waitpid` may name just the running thread, which spares the kernel a look at all tracees.
   ///
-  /// The end of a process's first thread, and an exec, are reported only once the other threads are reaped.
+  /// The end of a process's main thread, and an exec, are reported only once the other threads are reaped.
   private func isAwaitedAlone(_ thread: TracedThread) -> Bool {
     guard thread.process.hasFilter, !thread.hasCalledExec else { return false }
     return thread.identifier != thread.process.identifier || !kernel.table.hasSiblings(thread)
   }
 
-  /// Handles a thread's stop at a system call, deciding an immediate call at once; returns whether the turn goes on.
+  /// Handles a thread's stop at a system call; returns whether its time slice continues.
+  ///
+  /// A call that is no scheduling point is decided at once, and any other when the thread is next scheduled.
   private func trap(_ thread: TracedThread) -> Bool {
     thread.transferRegisters(.getRegisters)
     (thread.restart, thread.process.lastCall) = (nil, thread.registers)
@@ -207,7 +211,8 @@ final class Tracer {
     return goOn(thread, after: .goesOn)
   }
 
-  /// Whether a thread must stop before a call because it has reached a failpoint, at which a fault may strike.
+  /// Whether a thread must stop before a call because the program has reached a failpoint, a place for injecting a
+  /// fault.
   ///
   /// A call that is trapped only for the call log does not count, since the log must not change the run.
   private func awaitsFaults(before row: SystemCall) -> Bool {
@@ -215,8 +220,9 @@ final class Tracer {
     return !kernel.streams.step.failpoints.isEmpty
   }
 
-  /// Handles a thread's stop at a signal, which may be an interruption, a breakpoint or a trapped instruction; returns
-  /// whether the turn goes on.
+  /// Handles a thread's stop at a signal; returns whether its time slice continues.
+  ///
+  /// The signal may be the program's own, or come from the watchdog, a breakpoint or a trapped instruction.
   private func deliver(_ signal: Int32, to thread: TracedThread) -> Bool {
     switch signal {
     case PtraceEvent.callSignal:
@@ -243,7 +249,7 @@ final class Tracer {
     return true
   }
 
-  /// Records the function in which a thread has reached the spin limit, and kills the program.
+  /// Records the function in which a thread has computed beyond the `spin_limit`, and kills the program.
   ///
   /// An interpreter gets SIGINT instead, so that it prints its traceback.
   private func locateSpin(of thread: TracedThread) {

@@ -3,39 +3,45 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// Kills a program whose running thread computes or blocks beyond the spin limit, or exceeds the memory limit.
+/// Kills a program whose running thread computes or blocks for more real time than `spin_limit`, or exceeds the memory
+/// limit.
 ///
-/// The supervisor waits for that thread without a timeout, so one background thread looks at all programs.
+/// The supervisor waits for that thread without a timeout, so one background thread checks all programs.
 final class Watchdog: Sendable {
-  /// What the watchdog has seen of a thread that is still in the same turn as at an earlier check.
+  /// The processor time and sleep that the watchdog has measured for a thread that stays in one time slice across
+  /// checks.
   private struct Suspicion {
     let turn: Int
     let processorTime: RawDuration
     var sleep: RawDuration = 0
   }
 
-  /// The single steps of the program so far, and the processor time that they took, which does not count against its
-  /// limits.
+  /// How many instructions the supervisor has single-stepped, and their processor time, which is exempt from the
+  /// program's limits.
   private struct Stepping {
     var isUnderWay: Bool = false
     var steps: Int64 = 0
     var time: RawDuration = 0
   }
 
-  /// How many more checks a program that has reached the spin limit gets to print a traceback before it is killed.
+  /// How many more checks a program that has exceeded `spin_limit` survives, so that it can print a traceback.
   private static let lastLooks: Int = 20
 
-  /// The processor time of each process at the first and the latest check since the program last showed a sign of life.
+  /// A period in which the program has not paused, written output or read the clock, with the processor time of its
+  /// processes.
+  ///
+  /// Each process's time is noted at the first and at the latest check of the period.
   private struct Stretch {
     let number: Int
     var times: [pid_t: (first: RawDuration, latest: RawDuration)] = [:]
   }
 
-  /// How many times the spin limit a program may use without pausing, writing output or reading the clock.
+  /// The multiple of `spin_limit` for which a program may compute without pausing, writing output or reading the clock.
   ///
   /// An endless loop with a garbage collector does make calls, so the limit between two calls would never end it.
   private static let spinsPerStretch: Int64 = 3
-  /// The real time between two checks of the limits, which read `/proc` and so are rarer than the `Interrupter`'s.
+  /// The real time between two checks of the limits; they read `/proc`, and so are rarer than the checks for
+  /// preemption.
   private static let interval: RawDuration = 12 * Interrupter.interval
   private static let all: Mutex<[Watchdog]> = Mutex([])
   private static let thread: pthread_t = startThread()
@@ -50,22 +56,22 @@ final class Watchdog: Sendable {
     return thread
   }
 
-  /// The time that a thread gets beyond the spin limit, in which the `Interrupter` can preempt it before it is killed.
+  /// The processor time that a thread gets beyond `spin_limit`, in which it can still be preempted instead of killed.
   private static let grace: RawDuration = 200_000_000
 
   let interrupter: Interrupter
   let limits: ProgramLimits
   private let leader: Atomic<pid_t>
   private var group: pid_t { leader.load(ordering: .relaxed) }
-  /// The number of the current turn in the upper 32 bits, and the running thread's ID, or zero, in the lower.
+  /// The number of the current time slice in the upper 32 bits, and the running thread's ID, or zero, in the lower.
   private let turn: Atomic<Int> = Atomic(0)
   /// The process of the running thread.
   private let process: Atomic<pid_t> = Atomic(0)
   let node: String
   private let isHeld: Atomic<Bool> = Atomic(false)
   private let signsOfLife: Atomic<Int> = Atomic(0)
-  /// How often the program has been idle so far; if that equals `sampledPauses`, it has been busy since the last
-  /// sample.
+  /// How often the program has been idle so far; if that equals `sampledPauses`, it has been busy since the watchdog
+  /// last sampled it.
   private let idlePauses: Atomic<Int> = Atomic(0)
   private let sampledPauses: Atomic<Int> = Atomic(-1)
   private let stepping: Mutex<Stepping> = Mutex(Stepping())
@@ -94,11 +100,14 @@ final class Watchdog: Sendable {
   /// The names of the thread that was running when the program was killed, and of its process.
   var blamedThread: String? { blamed.withLock { $0 } }
 
-  /// The mean real time of a single step on this machine: twice the program's share, since the supervisor's is about
-  /// equal.
+  /// The mean real time that single-stepping one instruction takes on this machine.
+  ///
+  /// It is twice the program's processor time for a step, since the supervisor's is about equal.
   var stepCost: RawDuration { stepping.withLock { 2 * $0.time / max(1, $0.steps) } }
 
-  /// Keeps the single steps of some work from counting against the limits; under emulation they are very slow.
+  /// Runs `work`, which single-steps a thread, without counting its processor time against the program's limits.
+  ///
+  /// Under emulation single steps are very slow.
   func excusing(_ stepper: Stepper, work: () -> Void) {
     let process: pid_t = stepper.thread.process.identifier
     stepping.withLock { $0.isUnderWay = true }
@@ -121,19 +130,20 @@ final class Watchdog: Sendable {
     isHeld.store(false, ordering: .relaxed)
   }
 
-  /// Notes that a thread of a process is resumed.
+  /// Notes that a thread of a process begins a time slice, from whose start its computing is measured.
   func beginTurn(of thread: pid_t, in process: pid_t) {
     self.process.store(process, ordering: .relaxed)
     turn.store((turn.load(ordering: .relaxed) >> 32 &+ 1) << 32 | Int(thread), ordering: .relaxed)
   }
 
-  /// Copies what the watchdog's thread needs to know of a clock.
+  /// Copies the virtual clock's counts of the program's activity and idle pauses to where the watchdog's thread can
+  /// read them.
   func follow(_ clock: VirtualClock) {
     signsOfLife.store(clock.signsOfLife, ordering: .relaxed)
     idlePauses.store(clock.pauses.idle, ordering: .relaxed)
   }
 
-  /// Notes that no thread of the program runs, so that no limit applies until the next turn.
+  /// Notes that no thread of the program runs, so that no limit applies until one is resumed.
   func pause() { beginTurn(of: 0, in: 0) }
 
   /// Stops watching; call before the process group can cease to exist.

@@ -7,7 +7,7 @@ import OrreryPlatform
 /// The state of one context of Linux's asynchronous I/O, which `io_setup` creates.
 final class AsyncContext: @unchecked Sendable {
   let capacity: Int
-  /// How many submitted requests still wait for their sync.
+  /// How many submitted requests still wait for their simulated fsync to complete.
   var pending: Int = 0
   var events: [AsyncEvent] = []
 
@@ -18,7 +18,7 @@ final class AsyncContext: @unchecked Sendable {
 
 /// Handles Linux's asynchronous I/O: `io_setup`, `io_submit`, `io_getevents` and `io_destroy`.
 ///
-/// A request reads or writes when it is submitted, and one that syncs ends with its sync.
+/// A request reads or writes as soon as it is submitted. One that also syncs completes when its simulated fsync does.
 struct AsyncCalls: ServerCallHandler {
   /// The largest capacity that `io_setup` accepts, which is Linux's default `aio-max-nr`.
   private static let mostEvents: UInt32 = 65_536
@@ -86,9 +86,9 @@ struct AsyncCalls: ServerCallHandler {
     return .answer(events.count)
   }
 
-  /// Carries out one submitted request, and returns an errno if it is not accepted, or zero.
+  /// Carries out one request of `io_submit`; returns zero if the request is accepted, and otherwise an errno.
   ///
-  /// Any other result goes into its event.
+  /// The result of an accepted request goes into its completion event.
   private func begin(at pointer: Pointer<AsyncRequest>, in context: AsyncContext) -> Int32 {
     guard let request = thread.read(pointer) else { return EFAULT }
     guard let copy = try? process.copy(of: request.descriptor) else { return EBADF }

@@ -43,9 +43,9 @@ struct AttributeCalls: ServerCallHandler {
     return known
   }
 
-  /// The owner that `stat` shows for a file.
+  /// Returns the owner that `stat` shows for a file; `known` is its recorded virtual owner, if it has one.
   ///
-  /// One that the run has made and whose owner is unknown, as after `setup`, belongs to the caller.
+  /// A file without one that was created during the run, as by the node's `setup` command, belongs to the caller.
   func owner(of target: Location.File, known: FileAttributes.Owner?) -> FileAttributes.Owner {
     if let owner = known ?? packagedOwner(of: target) { return owner }
     // Git refuses a repository that belongs to another user.
@@ -55,7 +55,10 @@ struct AttributeCalls: ServerCallHandler {
     return isOwn ? ownIdentity : FileAttributes.Owner(user: 0, group: 0)
   }
 
-  /// The owner that the image, or a package on this machine, has given a file's path; start scripts check it.
+  /// Returns the owner that a file has in the container image or in a package installed on this machine; nil if neither
+  /// applies.
+  ///
+  /// Servers' start scripts check that owner.
   private func packagedOwner(of target: Location.File) -> FileAttributes.Owner? {
     if let container = host.container { return target.location.resolved.flatMap(container.owner) }
     var status = stat()
@@ -101,8 +104,10 @@ extension AttributeCalls {
       otherwise: { journaling(part, of: path) { real } })
   }
 
-  /// Journals the change of an attribute that `treat` makes to a file on the simulated disk, so that a power loss can
-  /// undo it.
+  /// Returns the treatment from `treat`, and journals its change of the attribute `part` so that a power loss can undo
+  /// it.
+  ///
+  /// Only files on the simulated disk are journaled.
   private func journaling(_ part: String, of path: Location, by treat: () -> Treatment) -> Treatment
   {
     guard let status = path.file?.status, let (disk, file) = host.journaled(status) else {
@@ -113,7 +118,8 @@ extension AttributeCalls {
     return treat().onSuccess(change.finish)
   }
 
-  /// Journals the change of an attribute that `treat` makes, and sets the file's ctime if it succeeds.
+  /// Returns the treatment from `treat`, journals its change of the attribute `part`, and sets the file's ctime on
+  /// success.
   func changing(_ part: String, of path: Location, by treat: () -> Treatment) -> Treatment {
     journaling(part, of: path, by: treat).onSuccess { _ in change(path.file) }
   }

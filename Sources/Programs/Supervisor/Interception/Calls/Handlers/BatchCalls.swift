@@ -18,7 +18,7 @@ struct BatchCalls: ServerCallHandler {
     thread.write(UInt32(length), to: list.advanced(by: index).field(\.length))
   }
 
-  /// Handles `sendmmsg`, in which only the first message waits for room.
+  /// Handles `sendmmsg`, which blocks for buffer space only at its first message.
   func send(through number: Int32, list: Pointer<BatchEntry>, count: UInt32, flags: Int)
     -> Treatment
   {

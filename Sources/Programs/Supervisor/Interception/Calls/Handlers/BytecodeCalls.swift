@@ -5,11 +5,12 @@ import OrreryPlatform
 
 /// Gives Python a valid `.pyc` for each module, whatever `__pycache__` holds on the machine.
 ///
-/// Compiling leaves another heap than loading does, and so do two valid files for one source. A run is therefore the
-/// same everywhere only if Python always loads, and always the same bytes.
+/// Compiling a module leaves Python's heap in another state than loading it does, and so do two valid files for one
+/// source. A run is therefore the same everywhere only if Python always loads, and always the same bytes.
 struct BytecodeCalls: ServerCallHandler {
-  /// The folders that running Python and pytest natively leaves in a project; nodes get no copy, and do not see them in
-  /// listings.
+  /// The names of the cache folders that Python and pytest leave in a project when they run outside Orrery.
+  ///
+  /// Simulated nodes get no copy of them, and do not see them in directory listings.
   static let leftovers: [String] = ["__pycache__", ".pytest_cache"]
   private static let largestSource: Int = 64 << 20
 
@@ -75,7 +76,9 @@ struct BytecodeCalls: ServerCallHandler {
     }
   }
 
-  /// Whether an existing `.pyc` can be used: it is the same in every run, and has a hash or its source's time and size.
+  /// Whether an existing `.pyc` can be used: it is the same in every run, and is hash-based or matches its source.
+  ///
+  /// `stamp` is the source's modification time and size, encoded as in the header of a `.pyc`.
   private func isValid(_ path: Location, for stamp: [UInt8]) -> Bool {
     guard let file = path.file, !isLeftover(file),
       let head = path.resolved.flatMap(kernel.view.reading)?.bytes(at: 0, count: 16),

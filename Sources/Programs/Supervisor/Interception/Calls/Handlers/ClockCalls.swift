@@ -5,9 +5,10 @@ import OrreryPlatform
 
 /// Handles the calls that read a clock or sleep, on virtual time.
 struct ClockCalls: CallHandler {
-  /// With `timer_slack`, this many sleeps in a row still take exactly their time.
+  /// How many consecutive sleeps of a process keep their exact length before the option `timer_slack` lengthens further
+  /// ones.
   private static let exactSleeps: Int = 2
-  /// With `timer_slack`, no sleep grows beyond this, which bounds how late a sleeper notices anything.
+  /// The longest that the option `timer_slack` makes a sleep, which bounds how late a sleeping thread notices anything.
   private static let longestSlack: RawDuration = 1_000_000
 
   let call: CallContext
@@ -31,9 +32,10 @@ struct ClockCalls: CallHandler {
     return answer(Int(seconds), writing: seconds, to: time)
   }
 
-  /// Returns how long a sleep really lasts: with `timer_slack`, a process that only sleeps oversleeps more each time.
+  /// Returns how long a sleep lasts: with the option `timer_slack`, a process that only sleeps oversleeps more each
+  /// time.
   ///
-  /// Go's monitor thread sleeps for 20 µs fifty times whenever its program falls idle.
+  /// That saves calls, since Go's monitor thread sleeps for 20 µs fifty times whenever its program falls idle.
   private func stretched(_ span: RawDuration) -> RawDuration {
     guard process.sleepsInRow > Self.exactSleeps, span < Self.longestSlack,
       kernel.host?.plan.hasTimerSlack == true

@@ -2,7 +2,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Handles `mmap`, by which a library's code is loaded and then gets its patches and breakpoints.
+/// Handles `mmap`, and writes the supervisor's instruction patches and breakpoints into any code that it maps.
 struct CodeCalls: CallHandler {
   let call: CallContext
 

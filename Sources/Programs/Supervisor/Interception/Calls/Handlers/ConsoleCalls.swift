@@ -2,10 +2,10 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Handles Orrery's own option of `prctl`, by which a test runner stops the clock and uses Orrery's terminal for a
-/// debugger.
+/// Handles Orrery's own `prctl` option, by which a test runner stops the virtual clock and runs a debugger on Orrery's
+/// terminal.
 ///
-/// The call takes no virtual time and no draw, so a run with a console is the run without one.
+/// The call takes no virtual time and draws no random value, so a run is the same with and without that terminal.
 struct ConsoleCalls: CallHandler {
   enum Request: Int {
     case query, stopClock, startClock, write, read

@@ -3,9 +3,9 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// The calls that copy from one descriptor to another.
+/// Handles the calls that copy between descriptors: `sendfile`, `splice`, `tee` and `copy_file_range`.
 ///
-/// We move the bytes ourselves, so that the simulated sockets, disk and outputs see them. The source gives up
+/// The supervisor moves the bytes itself, so that the simulated sockets, disk and outputs see them. The source gives up
 /// only what the target has taken, so a call that has to wait leaves nothing half done.
 struct CopyCalls: ServerCallHandler {
   /// The flag `SPLICE_F_NONBLOCK`.
@@ -72,7 +72,8 @@ struct CopyCalls: ServerCallHandler {
     }
   }
 
-  /// Handles `copy_file_range`, which here works between any two file systems, whichever the machine has.
+  /// Handles `copy_file_range`, which here works between any two file systems, so that the real machine's make no
+  /// difference.
   func copyRange(
     from input: (number: Int32, offset: Pointer<Int>),
     to output: (number: Int32, offset: Pointer<Int>),

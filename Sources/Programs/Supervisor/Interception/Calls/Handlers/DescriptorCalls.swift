@@ -50,7 +50,7 @@ struct DescriptorCalls: CallHandler {
     return Treatment.execute.onSuccess { process.files[Int32($0)] = file }
   }
 
-  /// Handles `fcntl`, following the commands that affect simulated files and leaving the others to the real kernel.
+  /// Handles `fcntl`: tracks the commands that affect simulated files, and leaves the others to the real kernel.
   func control(_ number: Int32, command: Int32, argument: Int32) -> Treatment {
     if let treatment = OwnerCalls(call).control(number, command: command, argument: call[2]) {
       return treatment

@@ -3,7 +3,7 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// The calls that sync and resize a node's files, which its `NodeDisk` must see.
+/// Handles the calls that sync and resize files, which the node's simulated disk (`NodeDisk`) must see.
 struct DiskCalls: ServerCallHandler {
   /// The largest size of a file in bytes, which is that of ext4.
   static let largestFile: Int = 1 << 44 - FileBlocks.size
@@ -22,8 +22,10 @@ struct DiskCalls: ServerCallHandler {
 
   func syncEverything() -> Treatment { sync { beginSync(of: .everything, on: host.disks) } }
 
-  /// Decides a call that syncs: `begin` starts the sync once the simulation's time has caught up, and the thread then
-  /// waits for its end.
+  /// Decides a call such as `fsync`: `begin` starts the simulated sync, and the thread then blocks until that
+  /// completes.
+  ///
+  /// If the program's clock is too far ahead of the simulation's, the call is postponed first.
   func sync(by begin: () -> Treatment) -> Treatment {
     guard thread.call?.sync == nil else { return awaitSync() }
     return clock.maySend ? begin() : .postpone
@@ -37,7 +39,7 @@ struct DiskCalls: ServerCallHandler {
     return awaitSync()
   }
 
-  /// Holds the thread until its sync has ended, and then answers with the result; no signal ends this wait.
+  /// Blocks the thread until its simulated sync completes, and then answers with the result; no signal ends this wait.
   func awaitSync() -> Treatment {
     guard let error = thread.call?.sync?.error else { return .hold(.change) }
     return error == 0 ? .answer(thread.call?.progress ?? 0) : .failure(error)

@@ -35,7 +35,8 @@ struct FutexCalls: CallHandler {
 
   /// Whether the operation takes a priority-inheritance lock.
   ///
-  /// Such a call is decided at once, since it must see the word that the program has just seen.
+  /// Such a call is handled before another thread can run, since it must see the futex word as the program has just
+  /// seen it.
   var takesLock: Bool { operation == .lock || operation == .tryLock || operation == .lockOnClock }
 
   func decide() -> Treatment {
@@ -61,7 +62,7 @@ struct FutexCalls: CallHandler {
     queues.wake(count, on: futex(word), of: thread, mask: mask)
   }
 
-  /// Holds the thread in the futex's queue: where it already is, or else at the end.
+  /// Blocks the thread in the futex's wait queue, in which it keeps its place or else joins at the end.
   private func stayQueued(mask: UInt32) -> Treatment {
     guard thread.wait == .nothing else { return .hold(thread.wait) }
     return .hold(

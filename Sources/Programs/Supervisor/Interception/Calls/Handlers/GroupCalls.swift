@@ -1,7 +1,7 @@
 #if os(Linux)
 import OrreryPlatform
 
-/// Handles the calls about sessions and process groups, which are only virtual.
+/// Handles the calls about sessions and process groups, which exist only in the supervisor's process table.
 ///
 /// The real process group holds the whole program, so no daemon escapes the end of its node.
 struct GroupCalls: CallHandler {
@@ -12,7 +12,9 @@ struct GroupCalls: CallHandler {
     named(identifier).map { .answer($0[keyPath: field]) } ?? .failure(ESRCH)
   }
 
-  /// Handles `setsid`; the first process may call it although it leads a group, as it could if a script had started it.
+  /// Handles `setsid`.
+  ///
+  /// The program's first process may call it although it leads a group, as it could if a script had started it.
   func createSession() -> Treatment {
     let own = Int(process.virtualIdentifier)
     guard process.parent == nil || kernel.table.members(ofGroup: own).isEmpty else {

@@ -4,9 +4,10 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// Handles calls that open or change files outside a node's simulated disk, in its writable overlay (the layer).
+/// Handles calls that open or change files outside a node's simulated disk, in its writable overlay file system (the
+/// layer).
 ///
-/// They may meet a folder that could get no overlay, or leave data that disk faults do not reach.
+/// Such a call may fail in a folder that could not be overlaid, or may write data that disk faults do not reach.
 struct LayerCalls: ServerCallHandler {
   /// The results with which an overlay or a read-only mount rejects a change.
   private static let denials: [Int] = [EROFS, EACCES, EPERM, EOVERFLOW].map { -Int($0) }
@@ -22,8 +23,7 @@ struct LayerCalls: ServerCallHandler {
     }
   }
 
-  /// Executes an `open` for reading with some arguments replaced, and reports it if the sandbox hides the file from the
-  /// node.
+  /// Executes an `open` for reading with some arguments replaced, and tells the user if the sandbox hides the file.
   func read(_ path: Location, arguments: [Int: Int]) -> Treatment {
     let text: String = path.text ?? ""
     let isClosed: Bool =
@@ -53,7 +53,8 @@ struct LayerCalls: ServerCallHandler {
     return result
   }
 
-  /// Puts a file in a container's overlay under its `LayerDisk` if it holds data, so that disk faults reach it.
+  /// Moves a file in a container's overlay to the overlay's simulated disk if it holds data, so that disk faults reach
+  /// it.
   func adopt(_ location: Location, isSynced: Bool) {
     guard let layer = host.layerDisk, let path = location.layerPath,
       !host.layout.readOnly.contains(where: path.isPath), let old = location.file?.status
@@ -73,7 +74,7 @@ struct LayerCalls: ServerCallHandler {
     }
   }
 
-  /// Records a file that the node has written or synced in its overlay as `StrayData`, which disk faults may not reach.
+  /// Records that the node has written or synced a file outside its simulated disk, where disk faults may not reach it.
   func noteData(at location: Location, isSynced: Bool) {
     guard host.strayData?.isSynced != true, let path = location.layerPath, let file = location.file,
       file.status.isRegular, file.status.st_nlink > 0, file.isMadeByRun

@@ -3,16 +3,17 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// The record locks, System V semaphores and System V message queues of a real server.
+/// Handles a real server's record locks, System V semaphores and System V message queues.
 ///
-/// They are the real kernel's, and only their owner can ask for them. So a call that may wait is made in its form
-/// that does not; if that finds the way blocked, the thread goes back before the call and is held there.
+/// These live in the real kernel, so the program itself must make the calls. A call that may block is made in its
+/// non-blocking form; if that cannot proceed, the thread is rewound to before the call and waits there.
 struct LockCalls: ServerCallHandler {
   /// A failed non-blocking try of a call that has to wait for a lock, a semaphore or a message queue.
   struct Attempt {
-    /// The thread's stack pointer, which tells the same call from one in a signal's handler.
+    /// The thread's stack pointer, which distinguishes a retry of the call from a call in a signal handler.
     let stack: Int
-    /// The scheduler's count of changes at the time of the try; until that grows, another try would fail too.
+    /// The scheduler's count of events that may end a wait, as of this try; until that count grows, another try would
+    /// fail too.
     let changes: Int
     let deadline: ProgramInstant?
   }

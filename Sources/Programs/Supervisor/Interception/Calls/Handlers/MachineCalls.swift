@@ -2,7 +2,8 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Handles the calls about the virtual machine's processors and memory, and about how much of them a program has used.
+/// Handles the calls about the simulated machine's processors and memory, and about how much of them a program has
+/// used.
 struct MachineCalls: CallHandler {
   /// The `prctl` option `PR_GET_NAME`.
   static let getName: Int32 = 16

@@ -29,7 +29,8 @@ struct MappingCalls: ServerCallHandler {
     return .execute
   }
 
-  /// Notes an `mremap`, after which a writable shared mapping may cover more of its file.
+  /// Notes an `mremap`, so that the disk watches for stores in all of the file that a writable shared mapping then
+  /// covers.
   func noteResize(at address: Int, to count: Int) {
     guard host.disks.contains(where: { !$0.mapped.isEmpty }),
       let first = Self.range(from: address, count: 1),

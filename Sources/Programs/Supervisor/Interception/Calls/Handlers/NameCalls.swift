@@ -3,7 +3,8 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// The calls that make, remove and rename files; on a node's disk, its journal of names must see them.
+/// Handles the calls that create, remove and rename files, and journals them on the simulated disk for a power loss to
+/// undo.
 struct NameCalls: ServerCallHandler {
   let call: CallContext
 
@@ -59,8 +60,8 @@ struct NameCalls: ServerCallHandler {
     return path.file == nil && path.folder != nil && !disk.hasRoomForName()
   }
 
-  /// Decides a call that creates or removes a name: it fails with `code` in `/proc` and `/sys`, and `real` decides it
-  /// elsewhere.
+  /// Decides a call that creates or removes a directory entry: it fails with `code` in `/proc` and `/sys`, and `real`
+  /// decides it elsewhere.
   ///
   /// Only an attempt to create a cgroup is reported as unsimulated.
   private func change(_ path: Location, failingInProc code: Int32, otherwise real: () -> Treatment)

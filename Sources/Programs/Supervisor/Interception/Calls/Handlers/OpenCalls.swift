@@ -5,15 +5,17 @@ import OrreryPlatform
 
 /// Handles `open` and its variants, for named pipes, files below `/proc`, and the disk of a real server.
 struct OpenCalls: CallHandler {
-  /// The devices that a node lacks and that programs open only if they need them, so that an attempt is reported as
-  /// unsimulated.
+  /// The paths of devices that simulated nodes lack, and for which an `open` is reported as an unsimulated feature.
+  ///
+  /// Programs open these only if they need them.
   private static let absentDevices: [String] = [
     "/dev/fuse", "/dev/net/tun", "/dev/loop-control", "/dev/mapper/control", "/dev/kvm",
   ]
 
   let call: CallContext
 
-  /// Handles `open` for a Maelstrom node, which sees the machine's files; only named pipes and `/proc` need care.
+  /// Handles `open` for a Maelstrom node, which has no simulated disk; only named pipes and `/proc` are treated
+  /// specially.
   func open(_ text: Pointer<UInt8>, in folder: Int32, flags: Int32) -> Treatment {
     guard let path = thread.string(at: text) else { return .execute }
     guard !path.hasPrefix("/proc/") else { return open(path, belowProcAt: text) }
@@ -109,9 +111,9 @@ struct OpenCalls: CallHandler {
     return AttributeCalls(call).making(path, after: recorded)
   }
 
-  /// Opens a path in the real `/proc`, with its virtual IDs replaced by real ones for the duration of the call.
+  /// Opens a path in the real `/proc`, with its virtual process IDs replaced by real ones for the duration of the call.
   ///
-  /// A real ID is never longer than a virtual one, and slashes fill the rest.
+  /// The path is changed in place: a real ID is never longer than a virtual one, and slashes fill the rest.
   private func open(_ path: String, belowProcAt text: Pointer<UInt8>) -> Treatment {
     let parts: [String] = path.split(separator: "/", omittingEmptySubsequences: false).map { part in
       let real: String =

@@ -4,7 +4,7 @@ import OrreryPlatform
 
 /// Handles the calls that set and get a file's owner, the process to which Linux would send `SIGIO` and `SIGURG`.
 ///
-/// The real kernel never learns of it, so it sends no signal that the supervisor has not scheduled.
+/// The real kernel never learns of the owner, so it sends no signal that the supervisor has not scheduled.
 struct OwnerCalls: CallHandler {
   /// `F_SETOWN_EX` and `F_GETOWN_EX`.
   private static let (setWithKind, getWithKind): (Int32, Int32) = (15, 16)

@@ -3,13 +3,14 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// The control messages of real Unix sockets, which pass open files and the IDs of processes.
+/// Handles the control messages of real Unix sockets, which pass open files (`SCM_RIGHTS`) and process credentials.
 ///
-/// The kernel passes the placeholder of a simulated file, and we give the receiver the file that it stands for.
+/// For a simulated file the real kernel passes the real descriptor that stands for it, and the supervisor links the
+/// receiver's copy to the simulated file.
 struct PassingCalls: CallHandler {
   let call: CallContext
 
-  /// Lets the kernel execute a `sendmsg` with some control messages.
+  /// Lets the real kernel execute a `sendmsg` with control messages, and records the simulated files that they pass.
   func send(_ messages: [ControlMessage], of transfer: Transfer) -> Treatment {
     kernel.scheduler.noteChange()
     guard let buffer = transfer.controlBuffer(in: thread) else { return .execute }
@@ -38,7 +39,8 @@ struct PassingCalls: CallHandler {
     }
   }
 
-  /// Lets the kernel execute a read of a Unix socket, which may bring files or drop them.
+  /// Lets the real kernel execute a read of a Unix socket, and tracks the passed descriptors that it delivers or
+  /// discards.
   func receive(into transfer: Transfer) -> Treatment {
     kernel.scheduler.noteChange()
     guard let buffer = transfer.controlBuffer(in: thread) else { return executeRelease() }
@@ -79,8 +81,8 @@ struct PassingCalls: CallHandler {
 }
 
 extension CallHandler {
-  /// Lets the real kernel execute a call that may close descriptors, and then closes the sent sockets that nobody can
-  /// receive any more.
+  /// Lets the real kernel execute a call that may close descriptors, and then closes any simulated socket that was sent
+  /// by `SCM_RIGHTS` and has become impossible to receive.
   func executeRelease() -> Treatment {
     guard !process.files.inFlight.passengers.isEmpty else { return executeChange() }
     return .rewrite { result in

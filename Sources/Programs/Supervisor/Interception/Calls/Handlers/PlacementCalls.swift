@@ -6,9 +6,9 @@ import OrreryPlatform
 struct PlacementCalls: CallHandler {
   let call: CallContext
 
-  /// Handles `mmap` by giving a large mapping a seeded address.
+  /// Handles `mmap` by giving a large mapping an address that follows from the seed.
   ///
-  /// It reserves no swap space, so the real machine's memory does not limit it.
+  /// Such a mapping reserves no swap space, so the real machine's memory does not limit it.
   func map(near hint: Int, count: Int, flags: Int32) -> Treatment {
     guard let size = Self.largeSize(count), flags & MAP_HUGETLB == 0 else { return .execute }
     let flags: Int32 = flags | MAP_NORESERVE

@@ -7,13 +7,13 @@ import OrreryPlatform
 ///
 /// The epoll instances of a real server also watch its simulated sockets.
 struct PollCalls: CallHandler {
-  /// How long a call waits; a negative count or a null pointer means for ever.
+  /// The timeout argument of a polling call; a negative count or a null pointer means no timeout.
   enum Timeout {
     case milliseconds(Int32)
     case span(Pointer<TimeSpec>)
   }
 
-  /// The three sets of `select`; each may be null.
+  /// The three descriptor sets of `select`, each of which may be null, and their bound `nfds`.
   struct Sets {
     let bound: Int32
     let reading: Pointer<UInt64>

@@ -2,8 +2,9 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Handles the calls about the niceness of threads, which is virtual, since the real one is Orrery's and cannot be
-/// lowered.
+/// Handles the calls that get and set a thread's niceness, which exists only in the supervisor.
+///
+/// The real niceness is inherited from Orrery, and cannot be lowered.
 struct PriorityCalls: CallHandler {
   /// `PRIO_PROCESS`, `PRIO_PGRP` and `PRIO_USER`.
   private static let (ofThread, ofGroup, ofUser): (Int32, Int32, Int32) = (0, 1, 2)
@@ -35,8 +36,8 @@ struct PriorityCalls: CallHandler {
     }
   }
 
-  /// Handles `sched_setattr`; the real call sets the policy, and is given the real niceness so that this stays the
-  /// same.
+  /// Handles `sched_setattr`: the real call sets the policy, while the requested niceness is only recorded as the
+  /// virtual one.
   func setAttributes(of identifier: pid_t, to words: Pointer<Int32>) -> Treatment {
     let field: Pointer<Int32> = words.advanced(by: Self.nicenessWord)
     guard let target = target(identifier), let value = thread.read(field) else { return .execute }

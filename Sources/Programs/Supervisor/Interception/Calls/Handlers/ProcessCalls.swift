@@ -15,7 +15,8 @@ struct ProcessCalls: CallHandler {
 
   func threadIdentifier() -> Treatment { .answer(Int(thread.virtualIdentifier)) }
 
-  /// Lets the real kernel execute a call, with the virtual ID in one argument replaced by the real one.
+  /// Lets the real kernel execute a call, with the virtual process or thread ID in one argument replaced by the real
+  /// one.
   func translate(_ identifier: CallContext.Slot) -> Treatment {
     let real: pid_t = kernel.table.realIdentifier(of: identifier.value)
     return real == identifier.value ? .execute : .rewrite(arguments: [identifier.index: Int(real)])
@@ -39,7 +40,7 @@ struct ProcessCalls: CallHandler {
     return isFirst && kernel.table.hasSiblings(thread) ? .hold(.change) : .execute
   }
 
-  /// Handles `pidfd_open`; the file is real, and becomes readable in the step in which its process ends.
+  /// Handles `pidfd_open` with a real pidfd, which becomes readable at the virtual time at which its process ends.
   func openFile(for identifier: CallContext.Slot, flags: Int32) -> Treatment {
     guard identifier.value > 0, flags & ~O_NONBLOCK == 0 else { return .failure(EINVAL) }
     guard let target = kernel.table.existingProcess(named: identifier.value) else {
@@ -51,7 +52,7 @@ struct ProcessCalls: CallHandler {
     return .rewrite(arguments: [identifier.index: Int(target.childIdentifier)])
   }
 
-  /// The real ID behind a pidfd, which is negative once the process is reaped; nil for any other descriptor.
+  /// The real process ID behind a pidfd, which is negative once the process is reaped; nil for any other descriptor.
   func identifier(behind number: Int32) -> pid_t? {
     ProcessFile("fdinfo/\(number)", of: thread.identifier).identifier(named: "Pid")
   }

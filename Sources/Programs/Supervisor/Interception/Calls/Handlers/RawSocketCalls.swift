@@ -8,12 +8,14 @@ import OrreryTCP
 struct RawSocketCalls: ServerCallHandler {
   /// `AF_PACKET` and `SOCK_RAW`.
   static let (packetFamily, raw): (Int32, Int32) = (17, 3)
-  /// The IP protocols for which no raw socket is offered, since it would have to see or forge the simulated stack's
+  /// The IP protocols for which no raw socket is offered, since one would have to see or forge the simulated stack's
   /// packets.
   ///
   /// They are IP itself, ICMP, IGMP, TCP, UDP and `IPPROTO_RAW`.
   private static let ownProtocols: [Int32] = [0, 1, 2, 6, 17, 255]
-  /// `ETH_P_ARP` and `ETH_P_RARP` in network order; keepalived names the second so as to receive nothing.
+  /// The protocols that a packet socket may have, `ETH_P_ARP` and `ETH_P_RARP`, in network byte order.
+  ///
+  /// keepalived asks for the second so as to receive nothing.
   private static let resolutions: [Int32] = [0x0608, 0x3580]
 
   let call: CallContext

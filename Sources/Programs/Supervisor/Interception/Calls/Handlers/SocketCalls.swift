@@ -107,7 +107,8 @@ struct SocketCalls: ServerCallHandler {
       ? .answer(0) : .failure(EFAULT)
   }
 
-  /// Whether an address names a Unix socket of the machine that runs Orrery; those lie on read-only mounts.
+  /// Whether an address names a Unix socket of the real machine and not of the simulated node; those lie on read-only
+  /// mounts.
   func isForeign(_ address: Pointer<SocketAddress>) -> Bool {
     guard !address.isNull, thread.read(address.field(\.family)) == UInt16(AF_UNIX),
       let path = thread.string(at: address.field(\.port).cast()), !path.isEmpty,
@@ -154,8 +155,9 @@ struct SocketCalls: ServerCallHandler {
     return .failure(error == 0 ? ECONNABORTED : error)
   }
 
-  /// The other node's endpoint to which a loopback port is forwarded, as Docker publishes ports; nil if the node itself
-  /// listens there.
+  /// Returns the endpoint on another node to which a loopback port is forwarded, as Docker publishes ports.
+  ///
+  /// The result is nil if the port is not forwarded, or if this node itself listens on it.
   private func forwarded(_ endpoint: Endpoint, in stack: NetworkStack) -> Endpoint? {
     guard let forward = host.layout.forwards.first(where: { $0.port == endpoint.port }),
       endpoint.isLoopback || endpoint.address == 0, !endpoint.isOfService,
@@ -220,11 +222,11 @@ struct SocketCalls: ServerCallHandler {
 }
 
 extension CallHandler {
-  /// Records for the findings that a call goes on although a feature that it asks for is not simulated.
+  /// Records that the program asked for a feature that is not simulated, without failing the call; failure reports name
+  /// it.
   func noteNeglect(of name: String) { _ = kernel.refuse(name, with: 0) }
 
-  /// Reports as unsimulated those options of a socket that have no effect here, but on Linux would affect a given use
-  /// of it.
+  /// Reports the socket's options that the simulation ignores, if on Linux they would affect a use such as sending.
   func noteUse(of socket: Socket, for use: SocketOption.Use) {
     for option in socket.options.ignored where option.use == use || option.use == .binding {
       noteNeglect(of: option.name)
@@ -262,14 +264,15 @@ extension ServerCallHandler {
     return kernel.refuse("SO_BROADCAST", with: ENETUNREACH)
   }
 
-  /// Holds a blocking call on a socket; returns nil once the timeout in the socket option `option` has passed.
+  /// Blocks a call on a socket; returns nil once the timeout in the socket option `option`, such as `SO_RCVTIMEO`, has
+  /// passed.
   ///
   /// After a signal, a call with a timeout is never restarted.
   func wait(on file: SocketFile, atMost option: Int32) -> Treatment? {
     wait(atMost: file.socket.options.timeout(option))
   }
 
-  /// Holds a blocking call until something changes or a signal interrupts it; returns nil once its timeout, if any, has
+  /// Blocks a call until a descriptor may be ready or a signal interrupts it; returns nil once its timeout, if any, has
   /// passed.
   func wait(atMost timeout: RawDuration?) -> Treatment? {
     guard !hasExpired(timeout.map { Nanoseconds($0) }) else { return nil }

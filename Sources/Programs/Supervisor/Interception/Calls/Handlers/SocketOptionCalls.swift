@@ -7,7 +7,7 @@ import OrreryTCP
 struct SocketOptionCalls: ServerCallHandler {
   let call: CallContext
 
-  /// The socket options that are stored under another option's number: the forced buffer sizes, and the 64-bit
+  /// Maps the numbers of socket options to those under which they are stored, for the forced buffer sizes and 64-bit
   /// timeouts.
   private static let aliases: [Int32: Int32] = [32: 7, 33: 8, 66: 20, 67: 21]
   /// `SIOCATMARK` and `SIOCOUTQNSD`.

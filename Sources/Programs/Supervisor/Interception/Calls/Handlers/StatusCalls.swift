@@ -66,7 +66,8 @@ struct StatusCalls: ServerCallHandler {
     return status
   }
 
-  /// The result of `statfs` for a path: ext4 with the size of the node's disk, or NFS for a volume that comes that way.
+  /// The result of `statfs` for a path: ext4 with the size of the node's disk, or NFS for a shared volume that is
+  /// served by NFS.
   private func fileSystem(of path: Location) -> FileSystemStatus {
     let volume: SharedVolume? = path.resolved.flatMap(host.mount(at:))?.mount.volume
     let all: Int = host.disk.capacity / Self.blockSize

@@ -37,7 +37,8 @@ struct TerminalCalls: ServerCallHandler {
     slaveFolder + String(terminal.number)
   }
 
-  /// The `stat` of a terminal device, with the device numbers of Linux, by which libc recognizes a slave.
+  /// Returns the `stat` of a terminal device, with Linux's device numbers, by which libc recognizes a pseudo-terminal's
+  /// slave.
   func status(of device: Device) -> stat {
     var status = stat()
     (status.st_dev, status.st_nlink, status.st_blksize) = (3, 1, 1_024)
@@ -74,7 +75,7 @@ struct TerminalCalls: ServerCallHandler {
     }
   }
 
-  /// Makes a terminal the controlling one of the caller's session, and returns whether it is now.
+  /// Makes a terminal the controlling terminal of the caller's session, and returns whether it is that afterwards.
   ///
   /// The caller must lead its session, which must have no other terminal, and the terminal must be free.
   func takeControl(of terminal: Terminal) -> Bool {
@@ -110,7 +111,8 @@ struct TerminalCalls: ServerCallHandler {
     return .answer(count)
   }
 
-  /// Whether a read of the slave returns now, by the rules of `ICANON`, or else of `VMIN` and `VTIME`.
+  /// Whether a read of a pseudo-terminal's slave returns instead of waiting, by the rules of `ICANON`, or else of
+  /// `VMIN` and `VTIME`.
   private func isOver(reading room: Int, from file: TerminalFile) -> Bool {
     let line: LineDiscipline = file.terminal.line
     guard !line.settings.has(ICANON) else { return line.hasInput }

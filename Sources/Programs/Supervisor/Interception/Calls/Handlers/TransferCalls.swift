@@ -3,7 +3,7 @@ import OrreryPlatform
 
 /// Handles every form of read and write, by passing it to the descriptor's `OpenFile`.
 struct TransferCalls: CallHandler {
-  /// The flags of `preadv2` and `pwritev2`, and those of `open` that they stand for; `RWF_HIPRI` is only a hint.
+  /// The `RWF_` flags of `preadv2` and `pwritev2`, each with the equivalent flag of `open`; `RWF_HIPRI` is only a hint.
   private static let meanings: [(flag: Int32, meaning: Int32)] = [
     (0x1, 0), (0x2, O_DSYNC), (0x4, O_SYNC), (0x10, O_APPEND),
   ]

@@ -2,7 +2,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The calls that read and change the `Credentials` of a real server.
+/// Handles the calls that read and change a real server's virtual user IDs, group IDs and capabilities.
 struct UserCalls: ServerCallHandler {
   /// Whether a call is about user IDs or group IDs.
   enum Kind {
@@ -24,7 +24,7 @@ struct UserCalls: ServerCallHandler {
     var count: Int { version == 0x1998_0330 ? 1 : 2 }
   }
 
-  /// `cap_user_data_t`: 32 bits of each set.
+  /// 32 bits of each of a process's capability sets, with the layout of `cap_user_data_t`.
   struct CapabilityWords: BitwiseCopyable {
     var effective: UInt32
     var permitted: UInt32
@@ -157,7 +157,8 @@ struct UserCalls: ServerCallHandler {
     }
   }
 
-  /// Makes `getsockopt` tell the virtual process and user at the other end of a Unix socket.
+  /// Extends the treatment of `getsockopt` so that `SO_PEERCRED` returns the virtual process, user and group of a
+  /// socket's peer.
   func disguisingPeer(after treatment: Treatment) -> Treatment {
     guard call[1] == SOL_SOCKET, call[2] == Self.peer else { return treatment }
     let (pointer, size): (Pointer<UInt32>, Pointer<Int32>) = (call[3], call[4])

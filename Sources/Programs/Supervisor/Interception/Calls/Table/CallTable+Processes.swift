@@ -141,8 +141,8 @@ extension CallTable {
   private static let priorityNote: String =
     "It takes a virtual ID, and is otherwise native. Priorities play no part in the schedule."
 
-  /// The handling of a call that the real kernel executes, once the virtual ID in the argument at an index is
-  /// translated.
+  /// The handling of a call that the real kernel executes, once the virtual process ID in the argument at an index is
+  /// made real.
   private static func translating(_ index: Int) -> SystemCall.Handling {
     .partial(.immediate) { ProcessCalls($0).translate($0.slot(index)) }
   }

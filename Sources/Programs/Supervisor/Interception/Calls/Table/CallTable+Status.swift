@@ -126,8 +126,8 @@ extension CallTable {
         unrestored: nil, note: "The answer is that of the real file system.")
   }()
 
-  /// The rows of `setxattr`, `removexattr`, `getxattr` and `listxattr` for one way to name a file, such as the prefix
-  /// `f`.
+  /// Returns the rows of `setxattr`, `removexattr`, `getxattr` and `listxattr` in one variant, whose prefix is empty,
+  /// `l` or `f`.
   private static func extendedAttributes(
     prefix: String, first: ArgumentFormat, at path: @escaping @Sendable (CallContext) -> Location
   ) -> [SystemCall] {
