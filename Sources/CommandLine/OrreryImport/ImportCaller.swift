@@ -1,14 +1,15 @@
 package import Terminal
 import Text
 
-/// The command on whose behalf files are imported: its verb, and its ways to read files and give hints.
+/// The Orrery command that imports files, with its subcommand name and its callbacks for reading files and showing
+/// hints.
 package struct ImportCaller {
   /// The column at which messages wrap, so that they fit 80 columns with their indentation.
   static let lineWidth: Int = 78
 
-  /// The verb that the user typed, such as `new` or `test`, with which errors begin.
+  /// The subcommand that the user typed, such as `new` or `test`, with which errors begin.
   let verb: String
-  /// Reads an input file, and lets the command record it so that no output replaces it.
+  /// Reads an input file, and lets the command record its path so that no output overwrites it.
   let read: (String) throws(CommandFailure) -> [UInt8]
   /// Shows a line of advice, unless the user has asked for quiet or machine-readable output.
   let hint: (String) -> Void

@@ -14,7 +14,8 @@ package struct ComposeImport {
     /// Whether the image was found by its tag alone, although the service pins it with a digest.
     var isUnpinned: Bool = false
 
-    /// Tells a service which volumes its image declares, and notes a digest that could not be checked.
+    /// Tells a service which volumes its image declares, and records an unchecked digest as a setting that the scenario
+    /// lacks.
     func apply(to service: inout ComposeService) {
       service.imageVolumes = image?.volumes
       guard isUnpinned else { return }
@@ -35,7 +36,7 @@ package struct ComposeImport {
     [".yaml", ".yml", ".json"].contains(where: path.hasSuffix)
   }
 
-  /// Converts the Compose files among `paths`; the other paths are archives or layouts of images.
+  /// Converts the Compose files among `paths` into a scenario; the other paths are image archives or OCI layouts.
   package func scenario(from paths: [String]) throws(CommandFailure) -> ComposeScenario {
     let project: ComposeProject = try ComposeProject(
       paths.filter(Self.isComposeFile), selecting: selection, for: caller)
@@ -115,10 +116,10 @@ package struct ComposeImport {
         + reasons.indentedLines)
   }
 
-  /// Returns the name of the service that is the test, or nil if none is.
+  /// Returns the name of the service that runs the project's tests, or nil if none does.
   ///
-  /// That is the one that the user names, or else one on which no other depends and that has test templates or a usual
-  /// name.
+  /// That is the one that the user names, or else one on which no other depends and that has Antithesis test templates
+  /// or a name such as `test`.
   private func test(among all: [ComposeService], withTemplates templated: [String])
     throws(CommandFailure) -> String?
   {

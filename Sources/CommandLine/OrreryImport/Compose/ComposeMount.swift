@@ -40,8 +40,8 @@ struct ComposeMount {
   /// Whether this is a bind mount of an existing file or folder, of which a node gets a copy.
   var isCopied: Bool { isFile || kind == "bind" && UserPath.isFolder(store) }
 
-  /// Names the resource of the host, such as the Docker socket, for which this mount must be refused; nil if there is
-  /// none.
+  /// The resource of the host, such as the Docker socket, that this mount exposes and no simulated node can have; nil
+  /// if none.
   var refusal: String? {
     if (source + target).contains(/(docker|podman|containerd)\.sock/)
       || ["/run", "/var/run"].contains(source)
@@ -66,7 +66,7 @@ struct ComposeMount {
 /// Decides which mounted folders of a project become volumes that several nodes share.
 struct ComposeSharing {
   private var mounts: [(service: String, mount: ComposeMount)] = []
-  /// The storage that becomes shared volumes, each with the volume's name in the scenario.
+  /// The Compose volumes and host folders that several nodes share, each with the name of its volume in the scenario.
   private var volumes: [(store: String, name: String)] = []
 
   init(among all: [ComposeService]) {

@@ -3,7 +3,7 @@ import Text
 
 /// How a project refers to its own services and to other projects.
 extension ComposeProject {
-  /// How deeply `include` is followed, which ends a cycle of files.
+  /// The most levels of `include` that are followed, so that a cycle of files ends.
   private static let deepestInclude: Int = 8
 
   /// Returns the service that `NAME`, `service:NAME` or `container:NAME` refers to, or the text itself if no container
@@ -18,8 +18,8 @@ extension ComposeProject {
 
   /// Returns the `.env` files of the projects that a Compose file includes, the innermost first.
   ///
-  /// `docker compose config` does not list these files. If one is missed, the import reports its variables as
-  /// omissions.
+  /// `docker compose config` does not list these files. If one is missed, the import reports its variables as not
+  /// carried over.
   static func includedVariableFiles(
     of path: String, in folder: String, for caller: ImportCaller, depth: Int = 0
   ) -> [String] {

@@ -6,12 +6,14 @@ import Text
 
 /// A Compose project, in the form in which `docker compose config` prints it.
 struct ComposeProject {
-  /// The two forms of a project, as the properties of the same names describe them.
+  /// A project in two forms: `resolved` has the values of its variables, and `written` still has references such as
+  /// `${NAME}`.
   typealias Documents = (resolved: JSON5Value, written: JSON5Value)
 
   /// The most services that are imported; each needs at least one node of the simulated network.
   private static let mostServices: Int = 250
-  /// The shortest value of a variable that is recognised within another text; shorter ones match by chance.
+  /// The fewest characters that a variable's value must have to be recognised within another text; shorter ones match
+  /// by chance.
   private static let shortestConcealedValue: Int = 4
   /// The most `..` steps in a relative path; a file that is further away keeps its absolute path.
   private static let mostParentSteps: Int = 3
@@ -83,7 +85,7 @@ struct ComposeProject {
     variableFiles = (included.filter { !own.contains($0) } + own).map(relative)
   }
 
-  /// Returns the services that have replicas, each after those on which it depends.
+  /// Returns the services that have at least one replica, each after those on which it depends.
   func servicesInStartOrder(for caller: ImportCaller) throws(CommandFailure) -> [ComposeService] {
     let names: [String] = resolved[["services"]]?.children.map(\.step) ?? []
     guard (1...Self.mostServices).contains(names.count) else {
@@ -102,7 +104,8 @@ struct ComposeProject {
     return ordered
   }
 
-  /// Fills `known` from the chosen files of variables, or else from the `.env` files beside the project.
+  /// Reads the variables and their values into `known`, from the chosen files or else from the `.env` files beside the
+  /// project.
   private mutating func learnValues(in chosen: [String], for caller: ImportCaller)
     throws(CommandFailure)
   {
@@ -136,7 +139,7 @@ struct ComposeProject {
       ["yml", "yaml"].map { "\(stem).override.\($0)" }.filter(UserPath.isFile).prefix(1))
   }
 
-  /// The words that start Compose on this machine, or nil if it is not installed.
+  /// The command that starts Compose on this machine, `docker compose` or `docker-compose`; nil if it is not installed.
   private static var installedCompose: [String]? {
     let all: [[String]] = [["docker", "compose"], ["docker-compose"]]
     return all.first { (try? MachineTool.output(of: $0 + ["version"])) != nil }

@@ -7,14 +7,14 @@ import Text
 ///
 /// It replaces variables and writes out the short forms of ports and volumes. It refuses whatever merges several files.
 struct ComposeReader {
-  /// The keys of a service whose references stay, because each run replaces them anew.
+  /// The keys of a service in which references such as `${NAME}` are kept, because each run substitutes them anew.
   private static let keysWithReferences: [String] = ["environment", "env_file"]
   /// The keys whose values are booleans, which YAML can also spell `yes` or `True`.
   private static let flags: Set<String> = [
     "privileged", "use_api_socket", "init", "stdin_open", "tty", "read_only", "disable", "nocopy",
     "external",
   ]
-  /// The variable that replaces the project's name.
+  /// The environment variable that overrides the project's name.
   private static let nameVariable: String = "COMPOSE_PROJECT_NAME"
 
   /// The absolute path of the project's folder.
@@ -23,7 +23,7 @@ struct ComposeReader {
   let variableFiles: [String]
   let caller: ImportCaller
 
-  /// Reads the first of `files`, and refuses any further one.
+  /// Reads the first of `files` as a Compose project, and fails if there are more, since only Compose can merge them.
   ///
   /// With a selection, the result is the whole project as Compose would start it: checked, named, and without the
   /// services of inactive profiles. Without one, all services stay for the caller to pick from.
@@ -59,7 +59,7 @@ struct ComposeReader {
     return (asStarted(selection.applied(to: all.resolved)), all.written)
   }
 
-  /// Resolves a parsed project, all of whose scalars are strings.
+  /// Substitutes the variables of a parsed project and expands its short syntax; all scalars of `document` are strings.
   func documents(of document: JSON5Value) throws(CommandFailure) -> ComposeProject.Documents {
     let variables: ComposeVariables = variables(of: document)
     var written: JSON5Value = .object(of: [])
@@ -96,7 +96,9 @@ struct ComposeReader {
     return variables
   }
 
-  /// Refuses two mistakes that Compose refuses too; the lenient YAML parser turns many a typo into the first.
+  /// Fails, as Compose does, if a service has neither an image nor a build, or if a required variable is unset.
+  ///
+  /// The lenient YAML parser turns many a typo into the first of these mistakes.
   private func check(_ document: JSON5Value, at path: String) throws(CommandFailure) {
     for (name, keys) in document[["services"]]?.children ?? []
     where keys[["image"]]?.scalar == nil && keys[["build"]] == nil {
@@ -147,7 +149,8 @@ struct ComposeReader {
     return .flag(["true", "yes", "y", "on"].contains(text.lowercased()))
   }
 
-  /// Writes out one entry of `ports`, which may be a range; where Docker would pick a port, the server's own is used.
+  /// Expands one entry of `ports`, which may be a range, to the long syntax; where Docker would pick a port, the
+  /// container's is used.
   private func ports(_ entry: JSON5Value, of service: String) throws(CommandFailure) -> [JSON5Value]
   {
     let fields: [String?] = [
@@ -181,7 +184,7 @@ struct ComposeReader {
     return first...last
   }
 
-  /// Writes out a volume of the form `TARGET` or `SOURCE:TARGET[:OPTIONS]`.
+  /// Expands a volume of the form `TARGET` or `SOURCE:TARGET[:OPTIONS]` to Compose's long syntax.
   private static func volume(_ text: String) -> JSON5Value {
     let parts: [String] = text.split(separator: ":").map(String.init)
     var source: String = parts.count > 1 ? parts[0] : ""

@@ -6,10 +6,12 @@ import Text
 package struct ComposeScenario {
   /// The most replicas of a service that get host names, and the most such names in all.
   private static let mostHostNames: Int = 256
-  /// The bounds of `ready_within`: images start slowly, but a service that never starts should not stall a run.
+  /// The bounds of `ready_within`, the time that services get to start.
+  ///
+  /// Images start slowly, but a service that never starts should not stall a run.
   private static let startupTimes: ClosedRange<Nanoseconds> =
     .seconds(120)...Nanoseconds.seconds(600)
-  /// The column at which the list of omissions wraps, so that it fits 100 columns as a comment.
+  /// The column at which the list of unconverted settings wraps, so that it fits 100 columns as a comment.
   private static let commentWidth: Int = 94
 
   let project: ComposeProject
@@ -24,7 +26,8 @@ package struct ComposeScenario {
   /// Whether the test consists of the Antithesis test templates in the servers' images.
   package var runsTemplatesOfRoles: Bool { test == nil && servers.contains(where: \.hasTemplates) }
 
-  /// The services that faults may hit: all but one-shot jobs, and those that only hold test templates for the others.
+  /// The services that faults are injected into: all but one-shot jobs, and those that only hold Antithesis test
+  /// templates.
   private var victims: [ComposeService] {
     let lasting: [ComposeService] = servers.filter { !$0.isJob }
     let needed: [String] = servers.flatMap(\.dependencies).map(\.name)
@@ -37,7 +40,8 @@ package struct ComposeScenario {
 
   private var all: [ComposeService] { servers + [test].compactMap(\.self) }
 
-  /// The settings that the scenario lacks, under two headings: those that the project may need, and the harmless ones.
+  /// The Compose settings that were not converted, under two headings: those that the project may need, and the
+  /// harmless ones.
   package var omissions: [(heading: String, lines: [String])] {
     var needed: [String] = lines(of: \.omissions)
     if let test, !test.hasTemplates {
@@ -59,14 +63,15 @@ package struct ComposeScenario {
     ].filter { !$1.isEmpty }.map { ($0, $1.map { PrintableText($0).description }) }
   }
 
-  /// Returns one line for each service that has entries in the given list of omissions.
+  /// Returns one line for each service that has entries in the given list of unconverted settings.
   private func lines(of list: KeyPath<ComposeService, [String]>) -> [String] {
     all.filter { !$0[keyPath: list].isEmpty }.map {
       "\($0.name): \($0[keyPath: list].withoutRepeats.joined(separator: "; "))"
     }
   }
 
-  /// Returns the value of the option `not_carried_over`, which lists each omission once with the services that have it.
+  /// Returns the value of the option `not_carried_over`, which lists each unconverted setting with the services that
+  /// have it.
   static func notCarriedOver(of services: [ComposeService]) -> [JSON5Value] {
     services.flatMap(\.omissions).withoutRepeats.map { omission in
       let names: [String] = services.filter { $0.omissions.contains(omission) }.map(\.name)
@@ -76,7 +81,7 @@ package struct ComposeScenario {
 
   /// Returns the value of the option `hostnames`, which maps the container name of each replica to its node.
   ///
-  /// An alias would not do, since it stands for all nodes of a role.
+  /// An alias would not do, since it stands for all replicas of a service.
   static func replicaNames(of servers: [ComposeService]) -> JSON5Value {
     let nodes: [[String]] = servers.flatMap { service in
       (1...min(service.replicas, Self.mostHostNames)).map {

@@ -11,7 +11,7 @@ extension ComposeService {
   private static let mostRetries: Int64 = 1_000
   /// The highest `max_attempts` that a scenario accepts.
   private static let mostRestarts: Int = 1_000_000
-  /// The longest duration that is taken over, an hour, which keeps sums of durations from overflowing.
+  /// The cap on a duration from the Compose file, an hour, which keeps sums of durations from overflowing.
   private static let longestMilliseconds: Double = 3_600_000
 
   /// The longest time between two health checks; a longer one would only delay each recovery.

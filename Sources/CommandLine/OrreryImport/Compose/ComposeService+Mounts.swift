@@ -6,7 +6,8 @@ import Text
 /// Converts a service's mounts: volumes become its disk or shared volumes, and bind mounts, secrets and configs become
 /// copies.
 extension ComposeService {
-  /// The values of the role's keys `disk`, `volumes`, `tmpfs`, `read_only` and `files`, while they are collected.
+  /// A service's mounts while they are sorted into the scenario's keys `disk`, `volumes`, `tmpfs`, `read_only` and
+  /// `files`.
   private struct Layout {
     var disk: [String] = []
     var volumes: [String] = []
@@ -105,7 +106,8 @@ extension ComposeService {
     if !mount.isCopied || !mount.isFile && !mount.isReadOnly { layout.disk.append(mount.target) }
   }
 
-  /// Records the ways in which a mount will behave differently from Docker's as omissions.
+  /// Records each way in which a simulated mount will differ from Docker's, for the list of settings that are not
+  /// carried over.
   private mutating func noteDifferences(of mount: ComposeMount, in sharing: ComposeSharing) {
     if mount.kind == "bind", !mount.isCopied {
       // Docker too makes an empty folder, which is all that a server needs for its data.
@@ -150,8 +152,8 @@ extension ComposeService {
     }
   }
 
-  /// Records an omission for each file that only this service mounts into a shared volume, since other nodes will see
-  /// it too.
+  /// Warns of each file that only this service mounts into a shared volume, since in the simulation other nodes will
+  /// see it too.
   private mutating func noteFiles(of layout: Layout, in sharing: ComposeSharing) {
     let mounts: [ComposeMount] = sharing.mounts(of: name)
     for (path, _) in layout.files.children {
@@ -171,7 +173,8 @@ extension ComposeService {
     }
   }
 
-  /// The host's files for the secrets that are mounted outside `/run/secrets`, which a run must be told to mask.
+  /// The host paths of the secrets that are mounted outside `/run/secrets`, which the scenario must list to have them
+  /// masked.
   private var relocatedSecrets: [String] {
     (resolved[["secrets"]]?.children ?? []).compactMap { (_, use) -> String? in
       guard let target = use[["target"]]?.scalar, target.hasPrefix("/"),
@@ -205,7 +208,8 @@ extension ComposeService {
 
   /// Returns the text of a secret or config that comes from a variable or is written inline.
   ///
-  /// The text keeps its references to variables. For a secret that is spelled out, the result is nil.
+  /// The text keeps its references to variables. For a secret whose value is written out in the file, the result is
+  /// nil.
   private func content(of name: String, among key: String) -> String? {
     if let variable = project.resolved[[key, name, "environment"]]?.scalar {
       return "${\(variable)?}"

@@ -1,6 +1,6 @@
 import Text
 
-/// Reports the keys of a service that the import does not convert, as omissions or as reasons to refuse the project.
+/// Reports the keys of a service that the import does not convert, as warnings or as reasons to refuse the project.
 extension ComposeService {
   /// The keys of a service that the import converts, or that mean nothing to a running container.
   private static let understood: [Substring] = """
@@ -20,12 +20,13 @@ extension ComposeService {
     deploy.rollback_config deploy.resources.reservations deploy.resources.limits.pids ulimits.nproc ulimits.core
     """.split(whereSeparator: \.isWhitespace)
 
-  /// Records a setting that the scenario will lack.
+  /// Records a Compose setting that the scenario will lack, as harmless or as one that the project may need.
   mutating func omit(_ what: String, isHarmless: Bool) {
     if isHarmless { harmlessOmissions.append(what) } else { omissions.append(what) }
   }
 
-  /// Refuses access to the host, and records every key that is set and not understood as an omission.
+  /// Records the service's requests for access to the host as reasons to refuse it, and its unconverted keys as
+  /// omissions.
   mutating func listTheRest() {
     if resolved[["privileged"]]?.scalar == "true" { refusals.append("privileged") }
     if resolved[["use_api_socket"]]?.scalar == "true" { refusals.append("the Docker socket") }

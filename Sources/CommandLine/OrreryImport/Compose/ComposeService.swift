@@ -3,7 +3,8 @@ import Supervisor
 import Terminal
 import Text
 
-/// One service of a Compose project, and its conversion into the keys of a scenario's role.
+/// One service of a Compose project, and its conversion into a scenario's role, a group of nodes that run the same
+/// program.
 struct ComposeService {
   /// The names by which a service counts as the project's test; `sut` is the convention of Docker Hub.
   static let usualTestNames: [String] = ["test", "tests", "sut"]
@@ -14,11 +15,11 @@ struct ComposeService {
   let resolved: JSON5Value
   /// The service's part of `ComposeProject.written`, where variables are still references.
   let written: JSON5Value
-  /// The object with the role's keys, which `convert` fills.
+  /// The service's entry under `programs` in the scenario, as a JSON object that `convert` fills.
   var keys: JSON5Value = .object(of: [])
-  /// The settings that the scenario lacks although the project may need them.
+  /// The service's Compose settings that were not converted, although the project may need them.
   var omissions: [String] = []
-  /// The settings that the scenario lacks and the project can do without.
+  /// The service's Compose settings that were not converted, and that the project can do without.
   var harmlessOmissions: [String] = []
   /// The things that the service asks for and no simulated node can have, such as a device of the host.
   var refusals: [String] = []
@@ -33,8 +34,8 @@ struct ComposeService {
     written = project.written[["services", name]] ?? resolved
   }
 
-  /// Returns the role's name for a service: in lower case, beginning with a letter, and none of Orrery's reserved
-  /// names.
+  /// Returns the name of a service's role (its group of nodes) in the scenario: lower case, beginning with a letter,
+  /// and not reserved.
   static func role(of name: String) -> String {
     let plain: String = String(
       name.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) || $0 == "_" ? $0 : "-" })
@@ -66,18 +67,20 @@ struct ComposeService {
       + implied.filter { !stated.map(\.name).contains($0) }.map { ($0, "service_started") }
   }
 
-  /// Sets a key of the role, unless the value is nil.
+  /// Sets a key of the service's entry in the scenario, unless the value is nil.
   mutating func set(_ key: String, _ value: JSON5Value?) {
     if let value { keys = keys.setting(key, to: value) }
   }
 
-  /// Sets a key of the role to a list without duplicates, unless the list is empty.
+  /// Sets a key of the service's entry in the scenario to a list without duplicates, unless the list is empty.
   mutating func set(_ key: String, all texts: [String]) {
     let unique: [String] = texts.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
     set(key, texts.isEmpty ? nil : .list(unique.map(JSON5Value.text)))
   }
 
-  /// Fills `keys` and the lists of omissions and refusals; `reference` is how the scenario names the image.
+  /// Converts the service into its scenario entry `keys`, and records what is dropped or refused.
+  ///
+  /// `reference` is how the scenario names the image.
   mutating func convert(from reference: String, among all: [ComposeService], isTest: Bool) {
     set("image", .text(reference))
     if reference == image { set("pull_policy", pullPolicy.map(JSON5Value.text)) }
@@ -115,7 +118,8 @@ struct ComposeService {
     listTheRest()
   }
 
-  /// The role's `pull_policy`; an image that any service builds is pulled only if the project demands a fresh pull.
+  /// The service's `pull_policy` in the scenario; an image that any service builds is pulled only if the project
+  /// demands that.
   private var pullPolicy: String? {
     var own: String? = resolved[["pull_policy"]]?.scalar.flatMap { $0.isEmpty ? nil : $0 }
     if own == "refresh", let age = resolved[["pull_refresh_after"]]?.scalar { own = "every_" + age }
@@ -132,7 +136,7 @@ struct ComposeService {
     return isBuilt ? "build" : own
   }
 
-  /// Records an omission for each variable to which a run would give another value than Compose does.
+  /// Warns of each environment variable that would have another value in a simulated run than under Compose.
   private mutating func compareEnvironment() {
     var shared: ComposeVariables = ComposeVariables(inheriting: keys[["inherit"]]?.scalars ?? [])
     for path in project.variableFiles { _ = shared.read(project.absolute(path)) }

@@ -10,7 +10,7 @@ struct ProductOverride {
 
   /// Finds the product that an override is for, and prefers those in `stated`, which have a section in the scenario.
   ///
-  /// Returns nil if the override is for one of the scenario's own keys or axes.
+  /// Returns nil if the override is for one of the scenario's own keys, or for a parameter in its `axes`.
   init?(
     _ override: ScenarioSetting, of document: JSON5Value, for protocolName: String,
     preferring stated: [String]

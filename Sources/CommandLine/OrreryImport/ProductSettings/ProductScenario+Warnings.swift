@@ -1,8 +1,8 @@
 import Text
 
 extension ProductScenario {
-  /// Returns the settings that a product's section does not model, except those that another section has read from the
-  /// same file.
+  /// Returns the settings in a product's section that Orrery does not model, except those that another product has read
+  /// from the same file.
   package func unmodelled(in translation: Translation) -> [ProductValue] {
     let used: [SourceSpan] = sections.flatMap(\.translation.entries).compactMap(\.value?.span)
     return translation.unmodelled.filter { !used.contains($0.span) }

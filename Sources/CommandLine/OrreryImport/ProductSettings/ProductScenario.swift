@@ -5,7 +5,7 @@ package import Text
 /// A scenario in which the settings of real products, such as Kafka's `acks`, have been translated into Orrery's own
 /// keys.
 ///
-/// Runs and capsules see only the result, so a capsule needs none of the product's files.
+/// Runs see only the result, so a capsule, the file that replays a run, needs none of the product's files.
 package struct ProductScenario: Sendable {
   /// Reads a configuration file by its path; the second argument is where the path was written, for an error to
   /// underline.
@@ -16,22 +16,24 @@ package struct ProductScenario: Sendable {
   /// The key within a product's section that lists its configuration files.
   package static let filesKey: String = "files"
 
-  /// Each product that has a section, with the translation of its settings.
+  /// Each product that has a section in the scenario's `settings`, with the translation of its settings.
   package private(set) var sections: [(product: RealProduct, translation: Translation)] = []
   /// The translated scenario, which has only Orrery's own keys.
   private(set) var document: JSON5Value
   /// The overrides from the command line that are yet to be applied to `document`.
   private(set) var overrides: [ScenarioSetting] = []
-  /// The overrides under a product's names that the translation has already applied.
+  /// The command-line overrides that use a product's names for its settings, and that the translation has already
+  /// applied.
   private var applied: [ScenarioSetting] = []
   /// A note for each value that another setting has replaced.
   private(set) var replacements: [String] = []
-  /// The files of each section, and the warnings about what they do not apply.
+  /// For each product's section, the deployment files that it lists, and the warnings about settings in them that do
+  /// not apply.
   private(set) var deployments: [(files: DeploymentFiles, warnings: [String])] = []
   let source: SourceText
   private let protocolName: String
 
-  /// Translates a parsed scenario.
+  /// Translates the products' settings in a parsed scenario into Orrery's own keys.
   ///
   /// The order of precedence is: overrides, the product's section, its configuration files, its defaults.
   package init(
@@ -221,7 +223,8 @@ package struct ProductScenario: Sendable {
     document = Self.inserting(native, at: steps[...], into: document)
   }
 
-  /// Adds a key to `extremes.except`, so that no seed replaces the user's value with an extreme one.
+  /// Adds a key to the scenario's `extremes.except`, so that no run replaces the user's value with a randomly chosen
+  /// extreme one.
   private mutating func excludeFromExtremes(_ path: String) {
     guard let extremes = document[["extremes"]], extremes.kind != .boolean(false),
       path.hasPrefix("system.options.") || path.hasPrefix("clients.")

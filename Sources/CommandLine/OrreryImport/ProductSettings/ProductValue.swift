@@ -38,7 +38,7 @@ package struct ProductValue: Sendable {
       name: name, text: meaning ?? text, span: span, writtenName: writtenName, lines: lines)
   }
 
-  /// Returns a copy under the product's name for the setting, which remembers the name that the user wrote for
+  /// Returns a copy that has the product's own name for the setting, and keeps the name that the user wrote for use in
   /// warnings.
   func translated(_ name: String, meaning: String? = nil) -> ProductValue {
     var value: ProductValue = renamed(name, meaning: meaning)

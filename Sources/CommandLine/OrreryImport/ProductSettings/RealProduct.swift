@@ -1,6 +1,7 @@
 package import Text
 
-/// A real product whose settings a scenario can state under the product's own names, in `settings`.
+/// A real product, such as Kafka, whose settings a scenario can give under the product's own names in its object
+/// `settings`.
 package struct RealProduct: Sendable {
   /// Every product, in the order in which sections are translated.
   package static let all: [RealProduct] = [
@@ -11,9 +12,10 @@ package struct RealProduct: Sendable {
 
   /// The key of the product's section in `settings`, such as `kafka-producer`.
   package let name: String
-  /// The product and the release whose defaults apply.
+  /// The product's full name with the version whose defaults apply, such as `PostgreSQL 18`.
   package let title: String
-  /// The built-in protocols that model the product; `orrery list settings` shows the keys of the first.
+  /// The names of Orrery's built-in simulated systems that model the product; `orrery list settings` shows the keys of
+  /// the first.
   package let protocols: [String]
   /// The syntax of the product's configuration files, unless a file's name or content shows another.
   let syntax: FileSyntax
@@ -30,7 +32,7 @@ package struct RealProduct: Sendable {
     try (FileSyntax(of: file) ?? syntax).values(in: file)
   }
 
-  /// Returns the settings that a protocol models for this product, each with its default.
+  /// Returns the product's settings that a built-in simulated system models, each with its default.
   package func defaults(for protocolName: String) -> [Translation.Entry] {
     var translation: Translation = Translation(
       of: [], for: protocolName, in: .object(of: []), source: SourceText("", file: name),
@@ -43,14 +45,14 @@ package struct RealProduct: Sendable {
     return translation.entries
   }
 
-  /// Whether one of the scenario's own keys has this name with another meaning, as `heartbeat` has in RabbitMQ's model.
+  /// Whether a scenario key that this product sets has this name with another meaning, as `heartbeat` has for RabbitMQ.
   func hasNamesake(_ name: String, in protocolName: String) -> Bool {
     defaults(for: protocolName).contains { entry in
       !entry.names.contains(name) && entry.keys.contains { $0.path.hasSuffix("." + name) }
     }
   }
 
-  /// Returns the names and aliases of the settings that a protocol models for this product.
+  /// Returns the names and aliases of the product's settings that a built-in simulated system models.
   func names(for protocolName: String) -> [String] {
     defaults(for: protocolName).flatMap(\.names)
   }

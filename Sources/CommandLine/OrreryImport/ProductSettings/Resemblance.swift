@@ -1,6 +1,6 @@
 import Text
 
-/// Finds the modelled setting that an unknown name resembles, so that a warning can suggest it.
+/// Finds the supported setting that an unknown name resembles, so that a warning can suggest it.
 struct Resemblance {
   /// The most words at the end of a name that are compared, which bounds the work for a long name.
   private static let mostWords: Int = 12
@@ -9,8 +9,9 @@ struct Resemblance {
   /// The most letters by which a typo may be longer or shorter than the name that was meant.
   static let mostLengthDifference: Int = 2
 
-  /// Prefix words that make another real setting of a modelled one, as `topic` does in
-  /// `offsets.topic.replication.factor`.
+  /// The words that, put before a known setting's name, make it a different real setting and not a misspelling.
+  ///
+  /// An example is `topic` in `offsets.topic.replication.factor`.
   private static let qualifiers: Set<Substring> = [
     "topic", "log", "storage", "zookeeper", "min", "max", "counter", "range", "cas", "share",
     "quorum",

@@ -11,7 +11,7 @@ package struct Translation: Sendable {
   /// An age, one day, that no run reaches; a retention of at least this length is left unset.
   static let unreachedAge: Nanoseconds = .seconds(86_400)
 
-  /// One modelled setting, with its value and the scenario keys that follow from it.
+  /// One product setting that Orrery models, with its value and the scenario keys that follow from it.
   package struct Entry: Sendable {
     /// The setting's name, followed by its aliases.
     package let names: [String]
@@ -19,13 +19,14 @@ package struct Translation: Sendable {
     package let value: ProductValue?
     /// The scenario keys that this setting decides, each as a dotted path with its value.
     package var keys: [(path: String, value: JSON5Value)] = []
-    /// A sentence on how the model differs from the real product for this value.
+    /// A sentence on how the simulation differs from the real product for this value.
     package var remark: String?
-    /// The scenario's own key that applies instead of this setting, written as `path=value`.
+    /// The scenario key, written as `path=value`, that the user has set directly and that therefore applies instead of
+    /// this setting.
     package var displacingKey: String?
   }
 
-  /// The name of the built-in protocol that the scenario runs.
+  /// The name of the built-in simulated system that the scenario runs, such as `log-broker`.
   package let protocolName: String
   /// The scenario, including the keys that earlier products' sections have set.
   let document: JSON5Value
@@ -34,9 +35,9 @@ package struct Translation: Sendable {
   package private(set) var entries: [Entry] = []
   /// Keys that the product implies whatever its settings are; the scenario's own values take precedence.
   private(set) var assumed: [(path: String, value: JSON5Value)] = []
-  /// An error for settings with which the product would not run, where a default may be the cause.
+  /// The error to report if the real product would not run with these settings, of which a default may be the cause.
   ///
-  /// It is thrown only for a whole section, so that listing the defaults and a single override still work.
+  /// It is thrown only for a product's whole section, so that listing the defaults and a single override still work.
   var refusal: ScenarioError?
   /// The settings that the user gave; later ones replace earlier ones.
   private let given: [ProductValue]
@@ -51,13 +52,15 @@ package struct Translation: Sendable {
     self.section = section.located(in: source)
   }
 
-  /// The settings that the user gave and nothing has read, each name once.
+  /// The settings that the user gave and that the product's translation has not read, and so does not model; each name
+  /// occurs once.
   var unmodelled: [ProductValue] {
     var seen: Set<String> = Set(entries.flatMap(\.names))
     return given.filter { seen.insert($0.name).inserted }
   }
 
-  /// The pairs of a value that applies and a different one that it replaces, from another file or under another name.
+  /// The conflicts among the user's settings: each value that applies, with a different one from another file or under
+  /// an alias.
   var replaced: [(winner: ProductValue, loser: ProductValue)] {
     entries.compactMap { entry in
       guard let winner = entry.value else { return nil }
@@ -83,12 +86,13 @@ package struct Translation: Sendable {
     entries[index(of: value)].keys.append((path, native.placed(at: value.span)))
   }
 
-  /// Sets a key that no setting decides, unless the scenario sets it.
+  /// Sets a scenario key that the product implies whatever its settings are, unless the scenario sets that key itself.
   mutating func assume(_ path: String, is native: JSON5Value) {
     assumed.append((path, native.placed(at: section)))
   }
 
-  /// Records how the model differs from the product for a value; the user gets a warning unless the value is a default.
+  /// Records how the simulation differs from the product for a value; the user gets a warning unless the value is a
+  /// default.
   mutating func remark(on value: ProductValue, saying text: String) {
     entries[index(of: value)].remark = text
   }

@@ -1,8 +1,8 @@
 import OrreryServers
 import Text
 
-/// Builds the role that starts an installed server; none reads the machine's configuration, and all keep their data in
-/// `/node`.
+/// Builds the scenario entry that starts an installed server, which ignores the machine's configuration and keeps its
+/// data in `/node`.
 extension InstalledServer {
   /// Shell code that runs the scripts in `/docker-entrypoint-initdb.d` as the official images do.
   ///
@@ -12,7 +12,7 @@ extension InstalledServer {
     *.sql) load <"$file";; *.sql.gz) gunzip <"$file" | load;; esac; done
     """
 
-  /// Returns the keys of the role that sets up and starts this server.
+  /// Returns the entry under the scenario's `programs` that sets up and starts this server.
   func keys(with settings: ServerSettings) -> JSON5Value {
     let (setup, command): ([String], [String]) = commands(with: settings)
     let words = { (words: [String]) -> JSON5Value in .list(words.map(JSON5Value.text)) }
@@ -61,7 +61,7 @@ extension InstalledServer {
 
   /// Returns the command that prepares the server's data, and the one that starts it.
   ///
-  /// Orrery's options follow the user's and so override them, since those must not move the data or hide the port.
+  /// Orrery's options follow the user's and so override them, since the user's must not move the data or hide the port.
   private func commands(with settings: ServerSettings) -> (setup: [String], command: [String]) {
     let head: [String] = [path] + settings.arguments
     switch kind {

@@ -52,7 +52,7 @@ struct InstalledServer {
       || kind == .mysql && isMariaDB
   }
 
-  /// The server's name and version for messages, which takes running it with `--version`.
+  /// The server's name and version for messages; reading this property runs the server with `--version`.
   var title: String {
     // RabbitMQ has no such option, and would start.
     let said: [UInt8] =

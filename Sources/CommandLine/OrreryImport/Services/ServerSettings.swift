@@ -10,7 +10,10 @@ struct ServerSettings {
   private(set) var arguments: [String] = []
   /// The server's environment variables, without those whose values may be secret.
   private(set) var variables: [Variable] = []
-  /// The names of the variables whose values come from outside the Compose file, and `command` if part of that does.
+  /// The names of the variables that are withheld because their values come from outside the Compose file and may be
+  /// secret.
+  ///
+  /// It also has `command` if part of the service's command comes from there.
   private var hidden: [String] = []
   /// Whether the service's command starts another program than the server itself.
   private var hasOwnProgram: Bool = false
@@ -100,8 +103,8 @@ struct ServerSettings {
     return words.drop { !options.contains(String($0)) }.dropFirst().first.map(String.init)
   }
 
-  /// Prepares the settings for a server that is installed here, and returns a clause that says why it cannot have them,
-  /// or nil.
+  /// Adapts the settings for a locally installed server that replaces the image; returns why it cannot do so, or nil if
+  /// it can.
   mutating func adaptToInstalledServer() -> String? {
     // It takes any password.
     if kind == .postgres { hidden.removeAll(where: passwordNames.contains) }

@@ -60,7 +60,7 @@ extension ServicesImport {
     return all.filter { wanted.contains($0.name) }
   }
 
-  /// Adds the role of one converted service, and the variables by which the tests find it.
+  /// Adds one converted service to the scenario, with the environment variables by which the tests find it.
   private mutating func add(_ service: ComposeService, besides all: [ComposeService])
     throws(CommandFailure)
   {
@@ -112,7 +112,7 @@ extension ServicesImport {
       "variables", to: .list(service.project.variableFiles.map(JSON5Value.text)))
   }
 
-  /// Returns the keys of a role in which an installed server replaces a service whose image is missing.
+  /// Returns the scenario entry that runs a locally installed server in place of a service whose image is missing.
   private func installedKeys(
     for service: ComposeService, with settings: inout ServerSettings
   )

@@ -5,8 +5,8 @@ import Scenarios
 package import Terminal
 package import Text
 
-/// Converts the value of `orrery test --with` into the roles and variables of a scenario around the user's test
-/// command.
+/// Converts the value of `orrery test --with` into a scenario's servers, and the variables by which the user's tests
+/// find them.
 package struct ServicesImport {
   /// Loads a scenario file, and returns its path and the folder of its real servers, if it has any.
   package typealias ScenarioLoader = (String) throws(CommandFailure) -> (
@@ -19,13 +19,15 @@ package struct ServicesImport {
     ("delay", .text("50us")), ("order", .text("fifo")),
   ])
 
-  /// How many runs share one boot of a server that is slow to start; more give fewer different boots.
+  /// How many runs start from snapshots of one boot, if a server is slow to start; a higher number tries fewer
+  /// different boots.
   private static let runsPerBoot: Int = 8
-  /// The value of `ready_within` for images and RabbitMQ, which can exceed the default.
+  /// The time limit for starting (`ready_within`) of container images and RabbitMQ, which can need more than the
+  /// default.
   private static let slowStartLimit: String = "120s"
 
   let caller: ImportCaller
-  /// The keys of `system.options` besides the roles' programs.
+  /// The scenario's `system.options`, without the key `programs`.
   var options: JSON5Value = .object(of: [])
   private var roles: JSON5Value = .object(of: [])
   private var programs: JSON5Value = .object(of: [])
@@ -86,7 +88,7 @@ package struct ServicesImport {
     ])
   }
 
-  /// The ports of `localhost` that lead to a server.
+  /// The ports of the tests' `localhost` that are forwarded to a server.
   var publishedPorts: [String] {
     programs.children.flatMap { $0.value[["publish"]]?.scalars ?? [] }.map {
       String($0.prefix { $0 != ":" })

@@ -78,7 +78,7 @@ struct WorkflowJob {
     known.removeAll { $0.text.contains("${{") }
   }
 
-  /// Records the values of the expressions for a service's secrets and published ports.
+  /// Records what the `${{ … }}` expressions for a service's secrets and published ports evaluate to.
   private mutating func addFacts(of service: YAMLNode, named name: String) {
     for value in service.values(named: name) {
       known += value.text.matches(of: /secrets\.[\w-]+/).map {

@@ -23,7 +23,7 @@ struct Placeholders {
   private(set) var used: Set<String> = []
   private let style: Style
   private var variables: [String: String] = [:]
-  /// How many more references the current value may follow.
+  /// How many more references may be expanded in the current value.
   private var budget: Int = 0
 
   /// Creates a resolver for some variables, of which later ones replace earlier ones.
@@ -90,7 +90,7 @@ struct Placeholders {
     return (lookUp(name)?[...] ?? fallback).map { expanded($0) }
   }
 
-  /// Returns the value of a variable, records its use, and charges the budget.
+  /// Returns the value of a variable, records its use, and counts it against the limit on references.
   private mutating func lookUp(_ name: Substring) -> String? {
     budget -= 1
     used.insert(String(name).normalizedName)

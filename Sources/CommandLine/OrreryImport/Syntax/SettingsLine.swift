@@ -21,7 +21,7 @@ struct SettingsLine: Sendable {
       .located(in: file)
   }
 
-  /// Makes a setting with the text `meaning`, positioned at a substring of this line.
+  /// Makes a setting whose value is `meaning`, and whose position is that of `part`, a substring of this line.
   func value(_ part: Substring, named name: String, meaning: String) -> ProductValue {
     ProductValue(name: name, text: meaning, span: span(of: part))
   }

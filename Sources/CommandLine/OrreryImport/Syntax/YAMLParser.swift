@@ -18,7 +18,7 @@ struct YAMLParser {
   var rest: Substring
   private var anchors: [Substring: YAMLNode] = [:]
   private var depth: Int = 0
-  /// The character, a space or a tab, with which the file's first indented key begins.
+  /// The indentation character of the file, a space or a tab, as its first indented key shows it.
   private var blank: Character?
 
   static func documents(in file: SourceText) throws(ScenarioError) -> [YAMLNode] {

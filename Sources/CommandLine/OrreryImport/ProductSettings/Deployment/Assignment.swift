@@ -1,4 +1,5 @@
-/// One value that a deployment's file sets, with the product that it is for and whether it applies.
+/// One setting from a deployment file, such as a Compose or Spring file, with the product that it is for and whether it
+/// applies.
 struct Assignment {
   /// The value, under the product's own name for the setting if it belongs to a product.
   var value: ProductValue
@@ -26,13 +27,14 @@ struct Assignment {
     self.obstacle = obstacle ?? (isOpen && product != nil ? open : nil)
   }
 
-  /// The assignments of one service; `isComplete` says that it runs the product's server, and so has defaults for the
-  /// rest.
+  /// The settings of one service; `isComplete` means that it runs the product's server, so that unset ones take their
+  /// defaults.
   typealias Service = (name: String, isComplete: Bool, assignments: [Assignment])
 
   /// Merges the assignments of several services, and marks those on which they disagree.
   ///
-  /// The model has one set of settings for all nodes, so the first service that sets a value decides it.
+  /// Orrery's model of a product has one set of settings for all nodes, so the first service that sets a value decides
+  /// it.
   static func reconciled(_ services: [Service]) -> [Assignment] {
     let finals: [[String: ProductValue]] = services.map { service in
       service.assignments.reduce(into: [:]) { if let key = $1.key { $0[key] = $1.value } }

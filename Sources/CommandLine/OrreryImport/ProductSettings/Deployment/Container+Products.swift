@@ -9,7 +9,7 @@ extension Container {
     (.rabbitMQ, ["rabbitmq"]), (.cassandra, ["cassandra"]), (.flink, ["flink"]),
   ]
 
-  /// Words in the names of tools and applications that only talk to a product.
+  /// The words by which a name shows that a container is a tool or client of a product, and not the product itself.
   private static let companions: Set<Substring> = [
     "ui", "rest", "exporter", "manager", "kafkacat", "console", "proxy", "init", "setup", "backup",
     "postgrest", "producer", "consumer", "client", "app", "service", "api", "web", "operator",
@@ -93,7 +93,8 @@ extension Container {
 
   private var isBitnami: Bool { image.contains("bitnami") }
 
-  /// Returns the non-empty variables with a prefix, each renamed to what `name` makes of the rest in lower case.
+  /// Returns the non-empty environment variables that have a prefix, as settings; `name` maps the lowercased rest to
+  /// the setting's name.
   private func variables(after prefix: String, named name: (String) -> String) -> [ProductValue] {
     environment.filter { $0.name.hasPrefix(prefix) && !$0.text.isEmpty }
       .map { $0.translated(name($0.name.dropFirst(prefix.count).lowercased())) }
@@ -119,12 +120,13 @@ extension Container {
 }
 
 extension Container {
-  /// The modelled settings that Bitnami's image also takes without `CFG_`.
+  /// The Kafka settings that Orrery models and that Bitnami's image also accepts with the prefix `KAFKA_` instead of
+  /// `KAFKA_CFG_`.
   private static let bitnamiAliases: Set<String> = [
     "default.replication.factor", "log.flush.interval.messages", "log.flush.interval.ms",
     "log.retention.hours", "num.partitions",
   ]
-  /// The names that only a topic's configuration has, and that a broker ignores.
+  /// The names of Kafka settings that exist only for topics, and that a broker ignores.
   private static let topicSettings: Set<String> = [
     "replication.factor", "retention.ms", "cleanup.policy", "delete.retention.ms", "flush.ms",
     "flush.messages",

@@ -49,7 +49,7 @@ struct Container {
 /// Unlike `ComposeProject`, this keeps the line of each value for warnings, accepts fragments, and ignores the user's
 /// shell.
 extension Container {
-  /// The most services that are followed through `extends`, which ends a cycle.
+  /// The longest chain of `extends` that is followed, so that a cycle ends.
   private static let longestExtendsChain: Int = 16
 
   /// Returns the services of a YAML document, or nil if it is no Compose file.

@@ -1,6 +1,6 @@
 import Text
 
-/// Collects the assignments of the containers and the Spring applications that the files describe.
+/// Collects the settings of the containers and the Spring applications that the files describe.
 extension DeploymentFiles {
   /// The usual names of the products' configuration files; the user is warned if a container mounts one that was not
   /// read.
@@ -98,7 +98,8 @@ extension DeploymentFiles {
     }
   }
 
-  /// Keeps the variables and words that nothing has read, to warn of those that look like settings.
+  /// Records the environment variables and arguments that no product has read, to warn of those that look like
+  /// settings.
   mutating func noteLeftovers(of containers: [Container], loose: [ProductValue]) {
     seen.formUnion(assignments.map { Self.identity(of: $0.value) })
     let embedding: [String] = [

@@ -6,7 +6,7 @@ package import Text
 package struct DeploymentFiles {
   /// The settings and warnings that the files yield for one product.
   package struct Reading {
-    /// Spring's defaults, which the product's own files replace.
+    /// The defaults that Spring gives the product's client, which the product's own configuration files override.
     package var implied: [ProductValue] = []
     /// The settings that the files give; later ones replace earlier ones.
     package var values: [ProductValue] = []
@@ -21,7 +21,8 @@ package struct DeploymentFiles {
     ("FlinkDeployment", "spec.flinkConfiguration.", .flink),
   ]
 
-  /// The files of none of these kinds, which are taken to be a product's own configuration files.
+  /// The given files that are no Spring, Compose, Kubernetes or `.env` files, and so count as a product's own
+  /// configuration.
   package private(set) var others: [SourceText] = []
   /// The paths of the files that Compose or Spring would read beside the given ones, whether they exist or not.
   package var companions: [String] = []
@@ -32,7 +33,8 @@ package struct DeploymentFiles {
   var used: Set<String> = []
   /// The normalized names of the variables that Compose's placeholders refer to.
   var interpolated: Set<String> = []
-  /// The variables and command words that have been read, as `identity(of:)` gives them.
+  /// The identities, from `identity(of:)`, of the environment variables and arguments that have already been read as
+  /// settings.
   var seen: Set<String> = []
   let paths: [String]
 
@@ -64,8 +66,8 @@ package struct DeploymentFiles {
     noteLeftovers(of: containers + [variables], loose: loose)
   }
 
-  /// Returns the settings that apply to a product, and a warning for each name that resembles a modelled one but does
-  /// not apply.
+  /// Returns the settings that apply to a product, and a warning for each one that looks like a setting Orrery models
+  /// but does not apply.
   package func reading(for product: RealProduct, in protocolName: String) -> Reading {
     var reading: Reading = Reading()
     guard others.count < paths.count else { return reading }

@@ -9,7 +9,8 @@ struct SpringApplication {
 
     var fileProfile: String? { SpringProfiles.profile(ofFile: path) }
 
-    /// Whether the file is an `application.yml` or one of its profiles, which Spring's properties files override.
+    /// Whether the document is from an `application.yml` or `application-PROFILE.yml`, which Spring's properties files
+    /// override.
     var isYAMLOfSpring: Bool { path.fileName.hasPrefix("application") && path.hasSuffix("ml") }
 
     /// The cloud platform to which the document is limited; Orrery cannot know the platform, so it ignores such a

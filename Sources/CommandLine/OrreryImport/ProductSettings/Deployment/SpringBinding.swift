@@ -1,6 +1,6 @@
 import Text
 
-/// A property of Spring Boot that stands for a modelled setting.
+/// The mapping from a Spring Boot property to the client setting that Orrery models for it, such as Kafka's `acks`.
 struct SpringBinding: Sendable {
   private let key: String
   private let product: RealProduct
@@ -93,8 +93,8 @@ struct SpringBinding: Sendable {
 }
 
 extension SpringBinding {
-  /// The levels of precedence for a Kafka client, lowest first: `spring.kafka.properties`, its named keys, its own
-  /// `properties`.
+  /// Where Spring sets a Kafka client's setting, by rising precedence: `spring.kafka.properties`, a dedicated key, the
+  /// client's `properties`.
   private enum Layer: CaseIterable { case common, named, own }
 
   private static let clients: [(prefix: String, product: RealProduct, names: [String])] = [
@@ -122,7 +122,7 @@ extension SpringBinding {
     return Layer.allCases.flatMap { layer in layered.filter { $0.0 == layer }.map(\.1) }
   }
 
-  /// Translates a property that has no binding, such as one below `spring.kafka.properties`.
+  /// Translates a Spring property that is not in the table of bindings, such as one below `spring.kafka.properties`.
   private static func unnamed(_ property: ProductValue) -> [(Layer, Assignment)] {
     if let name = property.springPath(below: "spring.kafka.properties") {
       let owners: [RealProduct] = clients.filter { $0.names.contains(name) }.map(\.product)

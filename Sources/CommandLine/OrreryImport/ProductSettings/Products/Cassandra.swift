@@ -110,8 +110,8 @@ extension Translation {
     }
   }
 
-  /// Translates a consistency level into the model's level that waits for as many replicas; the model has one data
-  /// centre.
+  /// Translates a consistency level into the simulated level that waits for as many replicas; the simulation has one
+  /// data centre.
   fileprivate mutating func cassandraLevel(_ level: ProductValue, isRead: Bool)
     throws(ScenarioError)
   {

@@ -26,7 +26,7 @@ extension RealProduct {
 }
 
 extension Translation {
-  /// The model's limit on the size of a batch or a snapshot's chunk.
+  /// The largest batch, or chunk of a snapshot, that the simulated connector accepts.
   private static let largestBatch: Int64 = 1_000
 
   fileprivate mutating func debeziumOffsets(below connector: String) throws(ScenarioError) {
@@ -68,8 +68,9 @@ extension Translation {
     }
   }
 
-  /// Translates a batch size, capped at the model's limit; a run's backlog stays below that, so a larger size changes
-  /// nothing.
+  /// Translates a batch size, capped at the simulated connector's limit.
+  ///
+  /// A run's backlog stays below that limit, so a larger size would change nothing.
   fileprivate mutating func debeziumSize(
     _ name: String, default defaultText: String, to path: String
   )

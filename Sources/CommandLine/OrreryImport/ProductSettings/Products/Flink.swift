@@ -22,7 +22,7 @@ extension RealProduct {
 extension Translation {
   private static let runtime: String = "system.options.runtime."
   private static let log: String = "system.options.log."
-  /// The model's limit on the parallelism of an operator, and on the slots of a worker.
+  /// The highest parallelism of an operator, and the most slots of a worker, that the simulated Flink accepts.
   private static let mostSubtasks: Int64 = 16
 
   /// Translates the sink's delivery guarantee, and returns whether the sink writes in transactions.

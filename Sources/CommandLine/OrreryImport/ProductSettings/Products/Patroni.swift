@@ -17,7 +17,7 @@ extension RealProduct {
 extension Translation {
   /// Patroni's minimum for `ttl`.
   private static let shortestLeaseSeconds: Int64 = 20
-  /// The longest `ttl` that is taken over, a day, which no run reaches.
+  /// The cap on Patroni's `ttl`, a day, which no run reaches.
   private static let longestLeaseSeconds: Int64 = 86_400
   /// Patroni's minimum for `retry_timeout`.
   private static let shortestRetrySeconds: Int64 = 3
@@ -81,7 +81,7 @@ extension Translation {
     return true
   }
 
-  /// Returns how many nodes a role has, or nil if the scenario does not give that as one number.
+  /// Returns how many nodes of a kind, such as `server`, the scenario has; nil if it does not give that as one number.
   private func nodes(of role: String) -> Int64? {
     guard case .integer(let count) = document[["system", "roles", role]]?.kind else { return nil }
     return Int64(clamping: max(count, 0))

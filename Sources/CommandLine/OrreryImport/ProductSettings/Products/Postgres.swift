@@ -31,7 +31,7 @@ struct PostgresContext {
 }
 
 extension Translation {
-  /// The number of missed heartbeats after which the model gives up on a standby.
+  /// The number of missed heartbeats after which the simulated primary counts a standby as lost.
   private static let heartbeatsPerTimeout: Int64 = 6
 
   /// The path of the database's options in the scenario, with a final dot.

@@ -40,8 +40,8 @@ extension RealProduct {
   }
 }
 
-/// A queue's kind of replication in the scenario's terms, its number of brokers, and the setting that decides that
-/// number.
+/// A queue's kind of replication (`classic`, `mirrored` or `quorum`), its number of brokers, and the setting that
+/// decides that number.
 private struct RabbitQueue {
   let replication: String
   let brokers: Int64
@@ -49,7 +49,7 @@ private struct RabbitQueue {
 }
 
 extension Translation {
-  /// The time that the model gives a queue without mirrors to start.
+  /// The time that a simulated classic queue, which has no mirrors, takes to start.
   private static let classicStartTime: Nanoseconds = .seconds(4)
 
   private static let options: String = "system.options."
@@ -187,7 +187,7 @@ extension Translation {
     }
   }
 
-  /// Adds a remark to each of some settings that it has no effect, and why.
+  /// Marks some settings as having no effect, so that the user gets a warning with the reason.
   private mutating func ignore(_ values: ProductValue?..., because reason: String) {
     for case let value? in values { remark(on: value, saying: "has no effect: \(reason)") }
   }
