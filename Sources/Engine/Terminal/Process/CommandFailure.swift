@@ -1,9 +1,9 @@
-/// Why a command could not do its work, with the code to end with.
+/// An error that ends a command, with the message to print and the process's exit code.
 package struct CommandFailure: Error {
   package let text: String
   package let code: ExitCode
 
-  /// A mistake in an input file; the text ends in a line break.
+  /// Creates a failure for a mistake in an input file; the text must end in a line break.
   package init(badInput text: String) {
     self.text = text
     code = .badInput

@@ -1,4 +1,4 @@
-/// What the process reports to its caller; the whole table, and nothing outside it.
+/// The complete list of Orrery's exit codes.
 package enum ExitCode: Int32, CaseIterable {
   case clean = 0
   case violation = 1
@@ -11,7 +11,7 @@ package enum ExitCode: Int32, CaseIterable {
   case interrupted = 130
   case terminated = 143
 
-  /// What the code tells the caller, as help and manual print it.
+  /// The description of the exit code, as the help and the manual print it.
   package var meaning: String {
     switch self {
     case .clean: "no violation (also when a campaign's time limit is reached)"
@@ -27,11 +27,11 @@ package enum ExitCode: Int32, CaseIterable {
     }
   }
 
-  /// The code for a run of several parts: the one that the caller most needs to know.
+  /// Returns the most important of several exit codes, for a command that has several results; `clean` if there are
+  /// none.
   ///
-  /// A bug in the lab outranks all; nondeterminism outranks a violation, since nothing else can
-  /// then be trusted; a user who asked for an end hears of that whatever was found; a confirmed violation
-  /// outranks "unknown".
+  /// A bug in Orrery outranks all. Nondeterminism outranks a violation, since nothing else can then be trusted. An
+  /// interruption is reported even if a violation was found, and a confirmed violation outranks an inconclusive result.
   package static func worst(_ codes: some Sequence<ExitCode>) -> ExitCode {
     codes.min { $0.rank < $1.rank } ?? .clean
   }

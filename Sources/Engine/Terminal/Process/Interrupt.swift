@@ -1,24 +1,25 @@
 import OrreryPlatform
 import Synchronization
 
-/// Lets Ctrl-C and SIGTERM end the work in good order: the first asks, the second insists.
+/// Handles Ctrl-C and SIGTERM: the first signal requests an orderly shutdown, and a second one exits at once.
 package enum Interrupt {
   /// The first signal that arrived, or zero.
   private static let firstSignal = Atomic<Int32>(0)
   private static let hasHandlers = Atomic<Bool>(false)
   private static let ownsScreenLine = Atomic<Bool>(false)
-  /// When the first signal arrived, in milliseconds of a clock that only goes forward.
+  /// When the first signal arrived, in milliseconds of the monotonic clock.
   private static let firstTime = Atomic<Int>(0)
-  /// `timeout` and some shells send a signal twice, which is still one request.
+  /// The time after the first signal in which another counts as the same request, since `timeout` and some shells send
+  /// two.
   private static let echoMilliseconds = 250
 
-  /// Whether signals are requests that the command has to look for.
+  /// Whether the signal handlers are installed, and the running command has to poll `isRequested` to learn of a signal.
   package static var isInstalled: Bool { hasHandlers.load(ordering: .relaxed) }
 
-  /// Whether somebody has asked the process to stop.
+  /// Whether a signal has asked the process to stop.
   package static var isRequested: Bool { firstSignal.load(ordering: .relaxed) != 0 }
 
-  /// The code to end with once the work has been put in order; nil if no signal asked.
+  /// The exit code to use after the orderly shutdown, which depends on the signal; nil if none has arrived.
   package static var exitCode: ExitCode? {
     switch firstSignal.load(ordering: .relaxed) {
     case 0: nil
@@ -27,9 +28,10 @@ package enum Interrupt {
     }
   }
 
-  /// Starts listening; call once, before any work, on the thread that will wait.
+  /// Installs the handlers for SIGINT and SIGTERM; call once, before any work, on the thread that will wait for that
+  /// work.
   ///
-  /// Unless it `isPolled`, the caller ends the process, and no other work has to look for a request.
+  /// If `isPolled` is false, the caller itself ends the process, and no other code has to poll `isRequested`.
   package static func install(isPolled: Bool = true) {
     // Also initialises all of these, which a handler must not be the first to do.
     firstTime.store(-echoMilliseconds, ordering: .relaxed)
@@ -38,15 +40,18 @@ package enum Interrupt {
     for number in [SIGINT, SIGTERM] { Signals.handle(number) { Interrupt.handle($0) } }
   }
 
-  /// What a parent that was interrupted sends its child: the parent has told the user already.
+  /// The signal by which an interrupted parent asks its child to stop; the child prints no notice, since the parent has
+  /// done so.
   package static let windUpSignal: Int32 = SIGUSR2
 
-  /// Also takes `windUpSignal` for an interrupt, without a word; call after `install`.
+  /// Treats the parent's `windUpSignal` as an interrupt too, without printing a notice; call after `install`.
   package static func listenToParent() {
     Signals.handle(windUpSignal) { _ in Interrupt.firstSignal.store(SIGINT, ordering: .relaxed) }
   }
 
-  /// Runs inside a signal handler: only atomics, the clock, `write` and `_exit` are safe.
+  /// Records the first signal and prints a notice, or exits at a later one.
+  ///
+  /// It runs inside a signal handler, so only atomics, the clock, `write` and `_exit` are safe.
   private static func handle(_ number: Int32) {
     let (isFirst, _) = firstSignal.compareExchange(
       expected: 0, desired: number, ordering: .relaxed)

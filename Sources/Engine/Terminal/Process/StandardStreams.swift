@@ -1,22 +1,23 @@
 import OrreryPlatform
 import Synchronization
 
-/// Where results go.
+/// The process's stdout, to which commands write their results.
 package enum StandardOutput {
   private static let palette = Mutex(Palette(.none))
 
-  /// Lets the styles of a palette through; every other escape sequence is printed as text.
+  /// Lets `write` pass on the colours and styles of a palette; every other escape sequence is printed as text.
   package static func allowStyles(of allowed: Palette) { palette.withLock { $0 = allowed } }
 
-  /// Makes a reader that goes away an answer to `write` instead of a signal; call once at start.
+  /// Ignores SIGPIPE, so that a write to a closed pipe fails instead of killing the process; call once at start.
   package static func ignoreBrokenPipes() { signal(SIGPIPE, SIG_IGN) }
 
-  /// Writes text, which may quote any input.
+  /// Writes text that may quote untrusted input, escaping CI runner commands and control characters other than allowed
+  /// styles.
   package static func write(_ text: String) {
     writeVerbatim(LogText(text, keepingStylesOf: palette.withLock { $0 }).description)
   }
 
-  /// Writes text with its control sequences, or ends the process if that is impossible.
+  /// Writes text without escaping its control sequences, and ends the process if the write fails.
   ///
   /// If the reader has gone, as in `orrery list | head -1`, the process ends as quietly as any
   /// other filter; every other failure is reported and ends with `ExitCode.outputFailure`.
@@ -39,12 +40,14 @@ package enum StandardOutput {
   }
 }
 
-/// Where progress, hints and errors go.
+/// The process's stderr, to which commands write progress, hints and errors.
 package enum StandardError {
-  /// Writes text, which may quote any input.
+  /// Writes text that may quote untrusted input, escaping control characters and CI runner commands.
   package static func write(_ text: String) { writeVerbatim(LogText(text).description) }
 
-  /// Writes a status line or a command for a CI runner; there is no place left to report a failure.
+  /// Writes text without escaping, such as a status line or a command for a CI runner.
+  ///
+  /// A failure is ignored, since there is no place left to report it.
   package static func writeVerbatim(_ text: String) {
     _ = RawOutput.write(text, to: 2)
   }
