@@ -3,8 +3,7 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// The injected fault of running out of file descriptors, under which a process cannot exceed its earlier peak of open
-/// ones.
+/// The injected fault of running out of file descriptors: a process cannot have more open than when the fault began.
 ///
 /// The real `RLIMIT_NOFILE` would not do: it limits numbers rather than counts, and a program can raise it.
 struct DescriptorLimit {
