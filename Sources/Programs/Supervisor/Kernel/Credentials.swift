@@ -2,12 +2,12 @@
 import OrreryDisk
 import OrreryPlatform
 
-/// The users, groups and capabilities that a process of a real server believes it has.
+/// The simulated user IDs, group IDs and capabilities of one process of a real server.
 ///
-/// Its user namespace has one real user, so they decide what calls report but not which files can be opened.
-/// Linux keeps them for each thread; libc and Go change all threads alike, so a process has one set.
+/// The process's user namespace has only one real user, so these decide what system calls report but not which files
+/// can be opened. Linux keeps them for each thread; libc and Go change all threads alike, so a process has one set.
 struct Credentials {
-  /// The arguments of `setuid`, `setreuid` and `setresuid`, or of their kin for groups; nil leaves an ID alone.
+  /// The arguments of `setuid`, `setreuid` or `setresuid`, or of the same calls for groups; nil leaves an ID unchanged.
   enum Change {
     case one(UInt32)
     case two(real: UInt32?, effective: UInt32?)
@@ -55,7 +55,7 @@ struct Credentials {
     case raisePriority = 23, raiseLimits = 24, makeDevice = 27
   }
 
-  /// The process's user IDs; as on Linux, its capabilities come and go with being root.
+  /// The process's user IDs; as on Linux, changing them from or to root drops or restores capabilities.
   var users: Identifiers {
     didSet {
       if oldValue.has(0), !users.has(0), !keepsCapabilities { (permitted, effective) = (0, 0) }

@@ -2,7 +2,9 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// The threads that wait on futexes, first in, first out; with one processor, priorities play no part.
+/// The wait queues of a program's futexes.
+///
+/// They are first in, first out; with one processor, priorities play no part.
 final class FutexQueues {
   /// A futex as one call names it: the address of its word, and whether it is private to the process.
   struct Futex: Equatable {
@@ -38,7 +40,7 @@ final class FutexQueues {
     self.table = table
   }
 
-  /// Returns the wait that puts a thread at the end of a futex's queue.
+  /// Returns the wait state that places a thread at the end of a futex's queue; the caller gives it to the thread.
   func enqueue(
     on futex: Futex, mask: UInt32, expecting expected: Int32, takesLock: Bool
   ) -> TracedThread.Wait {
@@ -49,7 +51,7 @@ final class FutexQueues {
     return .futex(waiter)
   }
 
-  /// Moves a waiting thread to the end of the queue of another word.
+  /// Moves a waiting thread to the end of the queue of the futex at another address.
   func requeue(_ thread: TracedThread, on word: Pointer<Int32>) {
     guard case .futex(var waiter) = thread.wait else { preconditionFailure("the thread waits") }
     tickets += 1
@@ -101,7 +103,7 @@ final class FutexQueues {
 
   /// Wakes the threads that wait for a robust lock whose owner has ended.
   ///
-  /// The real kernel marks such a lock, but cannot wake waiters that the supervisor holds.
+  /// The real kernel marks such a lock, but cannot wake the waiters, which are blocked in the supervisor instead.
   func wakeWaitersOfDeadOwners() {
     for thread in table.threads {
       guard case .futex(let waiter) = thread.wait,
@@ -113,7 +115,7 @@ final class FutexQueues {
 
   /// Wakes the threads that wait to join a thread which has exited.
   ///
-  /// The real kernel clears their futex word, but cannot wake waiters that the supervisor holds.
+  /// The real kernel clears their futex word, but cannot wake them, since they are blocked in the supervisor instead.
   func wakeJoiners(in process: TracedProcess) {
     for thread in table.threads where thread.process === process {
       guard case .futex(let waiter) = thread.wait, waiter.expected != 0,

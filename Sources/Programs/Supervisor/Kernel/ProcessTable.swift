@@ -3,14 +3,15 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// The processes and threads of a program, and their virtual IDs.
+/// The processes and threads of a program, with the deterministic (virtual) IDs that it sees instead of the real ones.
 ///
-/// Virtual IDs lie beyond all real ones, and every call takes both kinds: libc keeps real thread IDs in
-/// memory, where the kernel needs them for robust futexes.
+/// Virtual IDs lie above all real ones, and every system call accepts both kinds: libc keeps real thread IDs in memory,
+/// where the kernel needs them for robust futexes.
 final class ProcessTable {
-  /// The first virtual process ID is drawn among this many, so that nodes and restarts have different ones.
+  /// The size of the range from which the first virtual process ID is picked at random, so that nodes and restarts
+  /// differ.
   private static let firstIdentifierSpread: UInt64 = 1_000_000
-  /// How far the IDs of threads lie above those of processes; both then stay below the `pid_max` that nodes see.
+  /// How far virtual thread IDs lie above virtual process IDs; both stay below the `pid_max` that nodes see.
   private static let threadIdentifierGap: pid_t = 2_000_000
 
   /// The real ID of the first process, which leads the real process group of the whole program.
@@ -20,7 +21,7 @@ final class ProcessTable {
   private let hasProcessOne: Bool
   /// Every thread that has not ended, in the order of creation.
   private(set) var threads: [TracedThread] = []
-  /// The first process, and every other that lives or that its parent may still wait for.
+  /// The program's first process, and every other one that is alive or that its parent may still wait for.
   private(set) var processes: [TracedProcess] = []
   /// How many threads the program has started so far, including those that have ended.
   private(set) var births: Int = 0
@@ -89,14 +90,15 @@ final class ProcessTable {
     return identifier > 0 && known == identifier ? 0 : known
   }
 
-  /// The virtual ID that `getppid` returns for a process; in a container, one that was started from outside has the
-  /// parent 0.
+  /// The virtual ID that `getppid` returns for a process.
+  ///
+  /// In a container, it is 0 for a process that was started from outside.
   func parentIdentifier(of process: TracedProcess) -> pid_t {
     guard let parent = process.parent else { return hasProcessOne ? 0 : 1 }
     return parent.hasEnded ? 1 : parent.virtualIdentifier
   }
 
-  /// Adds a process; returns its thread.
+  /// Adds the process with a real ID, and returns its main thread.
   func addProcess(_ identifier: pid_t, parent: TracedProcess?) -> TracedThread {
     assert(parent == nil || births > 0, "the first process has no parent")
     processCount += 1
@@ -155,9 +157,9 @@ final class ProcessTable {
     return threads.remove(at: index)
   }
 
-  /// Whether a process lives, or its parent has yet to reap it.
+  /// Whether a process is alive, or is a zombie that its parent has yet to reap.
   ///
-  /// An orphan is gone at once: the machine's init reaps it, at a time that we do not control.
+  /// An orphan is gone as soon as it ends: the real machine's init reaps it, at a time that we do not control.
   func exists(_ process: TracedProcess) -> Bool {
     !process.hasEnded || process.parent?.hasEnded == false && !process.isReaped
   }
@@ -183,9 +185,10 @@ final class ProcessTable {
     processes.filter { $0.group == group && exists($0) }
   }
 
-  /// Gives the children of an ended process their new parent, and returns the subreaper that has adopted them, if any.
+  /// Reparents the children of an ended process, and returns the subreaper that has adopted them, if any.
   ///
-  /// Process 1 adopts the others only in the table, since a real subreaper could not be restored from a snapshot.
+  /// A container's process 1 adopts the remaining orphans only in this table, not in the real kernel, since a real
+  /// subreaper could not be restored from a snapshot.
   func rehome(childrenOf process: TracedProcess) -> TracedProcess? {
     assert(process.hasEnded, "only the children of an ended process are orphans")
     var adopter: TracedProcess?
@@ -220,7 +223,7 @@ final class ProcessTable {
 }
 
 extension ProcessFile {
-  /// The real process ID in the line of `status` or `fdinfo` that has a name, such as `PPid`.
+  /// Parses the real process ID in the field `name`, such as `PPid`, of a `status` or `fdinfo` file.
   func identifier(named name: String) -> pid_t? {
     text.split(separator: "\n").first { $0.hasPrefix(name + ":") }
       .flatMap { $0.split(separator: "\t").last }.flatMap { pid_t($0) }

@@ -5,7 +5,8 @@ import OrreryPlatform
 
 /// The state of a timerfd or POSIX timer: its clock, its next expiry and its period.
 ///
-/// As in the kernel, one that has expired wakes nobody again until that was noticed, and then counts the rest.
+/// As in Linux, an expired timer wakes nobody again until the program has consumed the expiry; the periods that have
+/// passed meanwhile are counted then.
 struct IntervalTimer {
   let clock: VirtualClock.Kind
   /// The first expiry that has not been counted.
@@ -31,13 +32,13 @@ struct IntervalTimer {
 
 /// The alarm, the timers on processor time, and the POSIX timers of a process.
 struct ProcessTimers {
-  /// A timer of `timer_create`.
+  /// A POSIX timer, as `timer_create` makes it.
   struct SignalTimer {
     var timer: IntervalTimer
     /// The signal that the timer sends; nil for `SIGEV_NONE`.
     let signal: SignalInfo?
     let thread: pid_t?
-    /// Whether the timer's signal has been sent and not yet taken.
+    /// Whether the timer's signal has been sent and is still pending.
     fileprivate(set) var isQueued: Bool = false
     fileprivate(set) var overrun: Int32 = 0
 
@@ -52,8 +53,8 @@ struct ProcessTimers {
   /// The timers `ITIMER_VIRTUAL` and `ITIMER_PROF`, by their signals; their deadlines count the processor time in
   /// `spent.own`.
   private var processorTimers: SortedMap<Int32, IntervalTimer> = SortedMap()
-  /// The processor time that this process has used while it had timers on that, and the node's when it was last
-  /// updated.
+  /// The processor time that this process has used while it had processor timers, and the node's total at the last
+  /// update.
   private var spent: (own: RawDuration, node: RawDuration) = (0, 0)
   /// The ID that the next timer of `timer_create` gets.
   private(set) var count: Int32 = 0
@@ -96,14 +97,14 @@ struct ProcessTimers {
     return true
   }
 
-  /// The time left and the interval of the timer on processor time that sends a signal, for `getitimer`.
+  /// The time left and the interval of the processor timer that sends `signal`, for `getitimer`.
   func processorTimer(sending signal: Int32) -> TimerSetting<TimeValue> {
     let timer: IntervalTimer? = processorTimers[signal]
     let left: RawDuration = timer?.deadline.map { max(TimeValue.unit, $0.raw - spent.own) } ?? 0
     return TimerSetting(interval: timer?.interval.count ?? 0, value: left)
   }
 
-  /// Sets the timer on processor time that sends a signal; a span of zero cancels it.
+  /// Sets the processor timer (`ITIMER_VIRTUAL` or `ITIMER_PROF`) that sends `signal`; a span of zero cancels it.
   mutating func setProcessorTimer(
     sending signal: Int32, after span: Nanoseconds, interval: Nanoseconds, by clock: VirtualClock
   ) {
@@ -114,8 +115,9 @@ struct ProcessTimers {
     processorTimers[signal] = span == .zero ? nil : timer
   }
 
-  /// Adds the processor time since the last call if the process is running, and returns the signals of the timers that
-  /// expire.
+  /// Advances the processor timers, and returns the signals of those that expire.
+  ///
+  /// The node's processor time since the last update counts for this process only if `isRunning` is set.
   mutating func takeProcessorSignals(by clock: VirtualClock, isRunning: Bool) -> [Int32] {
     let node: RawDuration = clock.reading(of: .processor)
     assert(node >= spent.node, "processor time never runs backwards")
@@ -130,7 +132,7 @@ struct ProcessTimers {
     return due
   }
 
-  /// The signals of the timers that are due, each with its thread; they count as pending from now on.
+  /// Returns the signals of the POSIX timers that are due, each with its target thread, and marks them as pending.
   mutating func takeSignals(until now: ProgramInstant) -> [(signal: SignalInfo, thread: pid_t?)] {
     var due: [(signal: SignalInfo, thread: pid_t?)] = []
     guard !timers.isEmpty else { return due }

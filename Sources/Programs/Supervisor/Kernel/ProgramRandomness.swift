@@ -1,7 +1,9 @@
 #if os(Linux)
 import Determinism
 
-/// The seeded random numbers of one program, each derived from its purpose and from how many that purpose has had.
+/// The seeded source of random numbers for one program, with an independent sequence for each purpose.
+///
+/// Each number is derived from its purpose and from how many numbers that purpose has used before.
 final class ProgramRandomness {
   enum Purpose: UInt64, CaseIterable {
     case schedule, randomBytes, processIdentifier, callCost, preemption, hardware, breakpoint

@@ -3,24 +3,25 @@ import Determinism
 import OrreryPlatform
 import OrreryTCP
 
-/// Counts a program's failures in quick succession, and charges virtual time for them so that a retry loop without a
-/// pause lets time pass.
+/// Detects a program's tight retry loops, and charges virtual time for their failed calls so that the clock advances.
 ///
-/// Such a loop may wait for a round trip, or use a new thread for each attempt, so no `ThreadLoad` shows it.
+/// It counts failures in quick succession across all threads. Such a loop may wait for a round trip, or use a new
+/// thread for each attempt, so the accounting of single threads in `ThreadLoad` misses it.
 struct RetryStreak {
   /// The errno values that indicate an outage; others, such as `EAGAIN` and `ENOENT`, are part of ordinary work.
   private static let errors: [Int32] = [
     ECONNREFUSED, ENETUNREACH, EHOSTUNREACH, EADDRINUSE, ENOSPC, EIO, EMFILE,
   ]
-  /// This many failures in a row cost nothing, so that a burst of failures with a finite cause is not slowed down.
+  /// How many failures in a row cost no virtual time, so that a finite burst of failures is not slowed down.
   private static let freeFailures: Int64 = 500
   /// By how much each further failure in a streak costs more virtual time than the last.
   private static let growth: Nanoseconds = .microseconds(2)
-  /// A longer time without a failure ends the streak: the program then pauses between its attempts by itself.
+  /// The longest time between two failures of one streak; a longer gap means that the program backs off by itself.
   private static let longestGap: Nanoseconds = .milliseconds(5)
-  /// How many failures are forgiven each time that a failing thread sleeps until its timeout.
+  /// How many failures are taken off the count each time that a failing thread sleeps until its timeout.
   private static let failuresPerPause: Int64 = 20
-  /// The node's `AttemptLog` is told that a thread may be held back for this many times the cost of a failure.
+  /// The multiple of a failure's cost for which the node's detector of retry storms, `AttemptLog`, expects a thread to
+  /// be delayed.
   fileprivate static let slowdownFactor: Int64 = 3
 
   private var failures: Int64 = 0
@@ -37,16 +38,17 @@ struct RetryStreak {
     return cost
   }
 
-  /// Prolongs the streak by time that the retry loop was charged, which must not count as a pause between its failures.
+  /// Extends the streak by a delay that the supervisor has imposed on the retry loop, so that it does not count as
+  /// backoff.
   mutating func extend(by time: Nanoseconds) { end = end + time }
 
-  /// Forgives some failures because a failing thread has slept; tasks that pause between their attempts are no busy
-  /// loop.
+  /// Lowers the count of failures because a failing thread has slept; tasks that back off are not a busy loop.
   mutating func notePause() { failures = max(0, failures - Self.failuresPerPause) }
 }
 
 extension SimulatedKernel {
-  /// Counts a failed attempt to reach a peer, a name or the disk.
+  /// Counts a thread's failed attempt to reach a peer, resolve a name or use the disk, and charges it the resulting
+  /// delay.
   func noteFailure(of thread: TracedThread) {
     guard !clock.isStopped else { return }
     thread.load.hasFailed = true

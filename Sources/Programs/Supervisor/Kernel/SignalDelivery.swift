@@ -3,9 +3,10 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Sends signals among the processes of one program, and tells whether one interrupts a held call.
+/// Sends signals among the processes of one program, and tells whether a signal interrupts a blocked system call.
 ///
-/// Signals are real. One becomes pending while its thread is stopped, so it is delivered at a known instruction.
+/// The signals are real ones. Each becomes pending while its thread is stopped, so it is delivered at a known
+/// instruction.
 struct SignalDelivery {
   /// The `si_code` and the sender's virtual ID that a signal is to show.
   typealias Origin = (code: Int32, sender: pid_t)
@@ -20,16 +21,16 @@ struct SignalDelivery {
   private static let ignoredByDefault: UInt64 =
     [SIGCHLD, SIGURG, SIGWINCH, SIGCONT, SIGSTOP, SIGTSTP].reduce(0) { $0 | 1 << ($1 - 1) }
 
-  /// The signals that end a container's process 1 although it has no handler.
+  /// The mask of signals that end a container's process 1 even if it has no handler for them.
   ///
-  /// On Linux, `abort` ends it only by a crash in libc, which would hide the cause.
+  /// It includes SIGABRT: on Linux, `abort` ends process 1 only by a crash in libc, which would hide the cause.
   private static let fatalToProcessOne: UInt64 = 1 << (SIGKILL - 1) | 1 << (SIGABRT - 1)
 
   let table: ProcessTable
   let clock: VirtualClock
 
-  /// Makes the held threads of a process, or only `target`, runnable so that they check whether a signal interrupts
-  /// their call.
+  /// Wakes the blocked threads of a process, or only `target`, so that they check whether a signal interrupts their
+  /// call.
   func noteSignal(to process: TracedProcess, only target: TracedThread? = nil) {
     process.signals.hasHadSignal = true
     for thread in target.map({ [$0] }) ?? table.threads where thread.process === process {
@@ -38,7 +39,9 @@ struct SignalDelivery {
     }
   }
 
-  /// Whether a signal is pending that ends a wait, under the thread's mask or that of its call.
+  /// Whether a pending signal interrupts the thread's blocked system call.
+  ///
+  /// `mask` is the call's own signal mask, as in `ppoll`; if it is nil, the thread's mask applies.
   func interrupts(_ thread: TracedThread, under mask: UInt64?) -> Bool {
     // A mask of the call's own may unblock a signal that has been pending for long.
     guard thread.mayHaveSignal || mask != nil && thread.process.signals.hasHadSignal else {
@@ -53,8 +56,9 @@ struct SignalDelivery {
     return (sets[0] | sets[1]) & ~(mask ?? sets[2]) & ~ignored != 0
   }
 
-  /// Whether a signal is discarded, as Linux does for a process 1 that has no handler, unless its own instruction has
-  /// faulted.
+  /// Whether a signal is discarded because it goes to a process 1 that has no handler for it, as on Linux.
+  ///
+  /// A signal from the thread's own faulting instruction is never discarded, nor is one of `fatalToProcessOne`.
   func isDropped(_ info: SignalInfo, by thread: TracedThread) -> Bool {
     guard thread.process.isProcessOne,
       info.code <= 0 || ![SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP, SIGSYS].contains(info.signal)
@@ -63,9 +67,9 @@ struct SignalDelivery {
     return (caught | Self.fatalToProcessOne) >> (info.signal - 1) & 1 == 0
   }
 
-  /// The thread to which a signal for a process is directed: like Linux, the first one unless that blocks it.
+  /// The thread that receives a signal sent to a whole process: as on Linux, the main thread.
   ///
-  /// Otherwise this is nil, and whichever thread is resumed next takes the signal.
+  /// The result is nil if that thread blocks the signal or has exited; whichever thread is resumed next then takes it.
   private func receiver(of signal: Int32, in process: TracedProcess) -> TracedThread? {
     table.threads.first {
       $0.identifier == process.identifier && !$0.isIn(.exit)
@@ -88,8 +92,10 @@ struct SignalDelivery {
     noteSignal(to: process, only: target)
   }
 
-  /// Charges a running process with the processor time since the last call, and sends the signals of its timers on that
-  /// time.
+  /// Advances a process's timers on processor time (`ITIMER_VIRTUAL`, `ITIMER_PROF`), and sends the signals of those
+  /// that expire.
+  ///
+  /// The time since the last update counts only if the process is running.
   func ringProcessorTimers(of process: TracedProcess) {
     let isRunning: Bool = table.threads.contains { $0.process === process && $0.isRunning }
     for signal in process.timers.takeProcessorSignals(by: clock, isRunning: isRunning) {
@@ -99,8 +105,8 @@ struct SignalDelivery {
 
   /// Sends a signal with a `siginfo`, as `sigqueue` does.
   ///
-  /// The real kernel refuses one that claims to come from itself or from `kill`, which is then sent without its
-  /// details.
+  /// The real kernel refuses a `siginfo` that claims to come from the kernel or from `kill`; the signal is then sent
+  /// without it.
   func queue(_ info: SignalInfo, to process: TracedProcess, thread: TracedThread?) {
     let target: TracedThread? = thread ?? receiver(of: info.signal, in: process)
     let result: Int = withUnsafePointer(to: info) { pointer in
@@ -115,9 +121,9 @@ struct SignalDelivery {
     noteSignal(to: process, only: target)
   }
 
-  /// Makes a signal that a process takes look as if the program, not the supervisor, had sent it.
+  /// Rewrites the `siginfo` of a delivered signal so that the program, not the supervisor, appears as its sender.
   ///
-  /// glibc drops a cancellation that comes from another process.
+  /// glibc ignores a thread cancellation signal that comes from another process.
   func disguise(_ info: inout SignalInfo, takenBy process: TracedProcess) {
     let isAboutChild: Bool =
       info.isAboutChild

@@ -26,16 +26,19 @@ final class SimulatedKernel {
   var prompt: DebuggerPrompt = DebuggerPrompt()
   /// Why the program has ended or has to be killed; nil while it runs.
   var failure: ProgramFailure?
-  /// Why no snapshot of this program can be taken, if so; see `UnrestoredState`.
+  /// A reason why no snapshot of this program can be taken, if one was recorded; see `UnrestoredState`.
   var snapshotObstacle: String?
-  /// The node that owns the program if that is a real server; nil for a Maelstrom node.
+  /// The simulated machine on which the program runs, if it is a real server; nil for a Maelstrom node.
   unowned let host: Host?
-  /// Whether the program is a command of `setup`.
+  /// Whether the program is a `setup` command, such as `initdb`, which prepares a node's files before the cluster
+  /// starts.
   let isSetup: Bool
   let instruments: Instruments
   let log: CallLogger?
   let debugger: GDBStub?
-  /// What delays single threads to provoke races; nil for a driver, a setup command and a Maelstrom node.
+  /// The injector of delays into single threads, which provoke races.
+  ///
+  /// It is nil for a workload's client (a driver), a setup command and a Maelstrom node.
   private(set) var stalls: NodeStalls?
   private(set) var breakpoints: Breakpoints?
   private(set) lazy var view: FileView = FileView(
@@ -79,14 +82,15 @@ final class SimulatedKernel {
   /// Whether the program was restored from a snapshot, and so shares its namespaces with other runs from that snapshot.
   var isRestored: Bool { table.processes.first?.isRestored == true }
 
-  /// Makes the reading end of a pipe the output of a command; returns the number of its stream.
+  /// Captures an auxiliary command's output from the reading end of a pipe, and returns the number of its stream.
   func addCommand(writingTo output: Descriptor) -> Int {
     let stream: Int = streams.addCommand(writingTo: output)
     files.record(of: output.status.inode).output = stream
     return stream
   }
 
-  /// Fails a call that is not simulated, and remembers it for the findings.
+  /// Fails a system call with the errno `code` because the feature `name` is not simulated, and records that for
+  /// reports.
   func refuse(_ name: String, with code: Int32) -> Treatment {
     if refused.count < Self.mostRefusals, refused.insert(name).inserted {
       streams.step.refusedCalls.append(name)

@@ -1,12 +1,13 @@
 #if os(Linux)
 import Determinism
 
-/// Lets a thread finish the speed check that .NET makes when it first asks for its processor.
+/// Detects the timing calibration that .NET runs when it first asks for its processor number, and lets it finish.
 ///
-/// .NET times a loop of `getcpu`, and then a loop without calls, which it doubles until it takes a microsecond.
-/// Computing takes no virtual time, so the second would grow to billions of laps unless the readings around it cost.
+/// .NET times a loop of `getcpu`, and then a loop without system calls, which it doubles until it takes a microsecond.
+/// Computing takes no virtual time, so the second loop would grow to billions of iterations unless the clock readings
+/// around it took some.
 struct SpeedCheck {
-  /// What a reading of the clock costs during the check: more than the microsecond that .NET waits for.
+  /// The virtual time that a clock reading takes during the check: more than the microsecond that .NET waits for.
   private static let readingCost: Nanoseconds = .microseconds(2)
   /// How many `getcpu` calls in a row are taken for the first loop of .NET's speed check.
   private static let leastCalls: Int = 16
@@ -19,7 +20,7 @@ struct SpeedCheck {
   /// Whether the speed check is under way, during which each reading of the clock must trap.
   var isActive: Bool { readingsLeft > 0 }
 
-  /// Counts a trapped call, and returns the time that it takes beyond its usual cost.
+  /// Counts a trapped system call, and returns the virtual time that it takes beyond its usual cost.
   mutating func noteCall(isGetCPU: Bool, isPolling: Bool) -> Nanoseconds {
     calls = isGetCPU ? calls + 1 : 0
     if calls >= Self.leastCalls { readingsLeft = Self.slowReadings }

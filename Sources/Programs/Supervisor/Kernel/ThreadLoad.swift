@@ -1,45 +1,59 @@
 #if os(Linux)
 import Determinism
 
-/// Counts what a thread has done since it last rested, and works out the virtual time that it owes for being busy.
+/// Counts a thread's system calls since it last rested (really waited), and works out the virtual time to charge for
+/// them.
 ///
-/// Computing is free, so time would stand still for a thread that never waits. Counts cannot tell such a thread from
-/// one with a long but finite job, so the costs start late and grow slowly unless there is a further sign.
+/// Computing takes no virtual time, so the clock would stand still for a thread that never waits. Counts cannot tell
+/// such a thread from one with a long but finite job, so the costs start late and grow slowly unless there is a further
+/// sign. They add up to a debt, which the thread pays by being delayed.
 struct ThreadLoad {
   /// The most virtual time that one call of a busy thread costs, on average.
   static let highestCost: Nanoseconds = .milliseconds(10)
-  /// A thread makes this many calls without rest for free; each further one costs a nanosecond more than the last.
+  /// How many system calls a thread can make without waiting before it is charged for being busy.
+  ///
+  /// Each further call costs a nanosecond more than the last.
   private static let freeCalls: Int64 = 10_000
-  /// The most that one call costs a thread that keeps reading or writing, as in a recovery or a bulk load.
+  /// The most virtual time that one call costs a thread that keeps reading or writing, as in a recovery or a bulk load.
   private static let highestCostWithData: Nanoseconds = .microseconds(20)
-  /// A wait at a futex counts as a rest from this length on, which is longer than a turn at an interpreter's lock.
+  /// The shortest futex wait that counts as a rest, which resets the thread's counts, even while other threads are
+  /// busy.
+  ///
+  /// It is longer than a time slice under an interpreter's global lock.
   private static let leastRest: Nanoseconds = .milliseconds(20)
-  /// For a thread that keeps sending data, and so probably serves somebody, the cost of calls grows this many times
-  /// more slowly.
+  /// The factor by which the cost of calls grows more slowly for a thread that keeps sending data, and so probably
+  /// serves clients.
   private static let discountForSending: Int64 = 16
-  /// Starting a process counts as this many calls, or a shell's loop would seem idle while its children do the work.
+  /// How many system calls the start of a process counts as.
+  ///
+  /// Without it, a shell's loop would seem idle while its children do the work.
   private static let callsPerProcess: Int = 30
-  /// After this many yields or readings of the clock without output or rest, a thread is taken to be busy-waiting.
+  /// How many polls (yields or clock readings) a thread can make without output or rest before it counts as
+  /// busy-waiting.
   private static let freePolls: Int64 = 2_000
-  /// The least that each poll of a busy-waiting thread costs, so that a second's wait takes 10,000 polls at most.
+  /// The least virtual time that each poll of a busy-waiting thread costs, so that a second's wait takes 10,000 polls
+  /// at most.
   private static let pollCost: Nanoseconds = .microseconds(100)
-  /// After this many readings of the clock, the `ComputeProbe` looks whether the thread computes between them.
+  /// How many clock readings a thread can make before the `ComputeProbe` measures whether it computes between them.
   private static let freeReadings: Int64 = 1_000
-  /// By how much each further reading of a computing thread costs more than the last.
+  /// How much more virtual time each further clock reading costs than the last, for a thread that computes between
+  /// them.
   private static let readingCostGrowth: Nanoseconds = Nanoseconds(100)
-  /// The most that one reading costs, which stands for the work on one record of a backlog.
+  /// The most virtual time that one clock reading costs, which stands for the work on one record of a backlog.
   private static let highestReadingCost: Nanoseconds = .microseconds(300)
-  /// A thread that computes heavily between its readings owes this many times their cost on top.
+  /// The surcharge for a thread that computes heavily between its clock readings, as a multiple of their cost.
   private static let heavyFactor: Int64 = 5
-  /// After this many calls without a read or write, `highestCostWithData` no longer protects a thread.
+  /// How many system calls a thread can make without a read or write before the cap `highestCostWithData` is lifted.
   private static let mostCallsWithoutData: Int64 = 64
-  /// After this many reads, writes and polls in a row, the thread's readings in the vDSO are counted too.
+  /// How many reads, writes and polls in a row a thread can make before its untrapped clock readings in the vDSO count
+  /// too.
   private static let leastSteadyCalls: Int64 = 500
-  /// What a short wait at a futex, which is no rest, takes off the counts of calls.
+  /// How much a futex wait that is too short to reset the thread's counts of system calls subtracts from them.
   private static let callsForgivenPerWait: Int64 = 100
-  /// What a short wait at a futex takes off the counts of polls, readings and calls without data.
+  /// How much a short futex wait subtracts from the counts of polls, of clock readings and of calls without a read or
+  /// write.
   private static let pollsForgivenPerWait: Int64 = 8
-  /// A thread is stalled only once it owes this much time, since a smaller debt is not worth a switch of threads.
+  /// The least accumulated cost for which a thread is delayed; a smaller one is not worth a switch of threads.
   private static let leastPayment: Nanoseconds = .microseconds(50)
 
   /// Measures whether the thread computes between its readings of the clock.
@@ -47,14 +61,17 @@ struct ThreadLoad {
   var speedCheck: SpeedCheck = SpeedCheck()
   /// Whether the thread's latest call reads or writes anything but a log.
   var movesData: Bool = false
-  /// Whether the thread has ever had a failure that counts towards the program's `RetryStreak`.
+  /// Whether the thread has ever had a failed call that counts towards the detection of retry loops in `RetryStreak`.
   var hasFailed: Bool = false
   /// The descriptor of the last connection that the thread found broken.
   var brokenConnection: Int?
-  /// The time that the thread has been charged since it last waited, or since the `Pacer` last tried to stall its
+  /// The virtual time charged to the thread since it last waited, or since the `Pacer` last tried to preempt its
   /// goroutine.
+  ///
+  /// The `Pacer` uses it to decide when to try again.
   var unseenTime: Nanoseconds = .zero
-  /// How often in a row the `Pacer` has single-stepped the thread without reaching a goroutine.
+  /// How often in a row the `Pacer` has single-stepped this Go thread to preempt it, without reaching a goroutine's
+  /// code.
   var vainSearches: Int = 0
   private var calls: Int64 = 0
   private var callsSinceSend: Int64 = 0
@@ -62,16 +79,17 @@ struct ThreadLoad {
   private var polls: Int64 = 0
   /// How often the thread has read the clock since it last read or wrote data.
   private var readings: Int64 = 0
-  /// The calls and clock readings since the thread's last call that was neither a read, a write nor a poll.
+  /// The counts of calls and of clock readings in the thread's current unbroken series of reads, writes and polls.
   ///
-  /// A consumer's loop makes no other calls, unlike a runtime that starts.
+  /// A loop that consumes a backlog makes no other calls, unlike a runtime that is starting up.
   private var steady: (calls: Int64, readings: Int64) = (0, 0)
   private var waitStart: ProgramInstant = .start
   private var debt: Nanoseconds = .zero
   private var pauses: VirtualClock.Pauses = VirtualClock.Pauses()
 
-  /// Whether the vDSO's allowance of untrapped clock readings is left to run out, instead of being renewed at each
-  /// call.
+  /// Whether the clock readings that the vDSO answers without a trap are counted for this thread.
+  ///
+  /// If so, the vDSO's allowance of such readings is left to run out, instead of being renewed at each system call.
   var countsFastReadings: Bool { isWithoutData || steady.calls > Self.leastSteadyCalls }
 
   /// Whether every reading of the clock must trap, so that none is answered in the vDSO.
@@ -79,8 +97,9 @@ struct ThreadLoad {
 
   private var isWithoutData: Bool { callsSinceData > Self.mostCallsWithoutData }
 
-  /// Counts a call and adds its cost to the thread's debt; `count` is how many readings of the clock or polls it stands
-  /// for.
+  /// Counts a system call, and adds its cost to the virtual time that the thread owes.
+  ///
+  /// `count` is how many clock readings or polls the call stands for.
   mutating func noteCall(readings count: Int64 = 0, isTransfer: Bool = false) {
     if movesData { (readings, callsSinceData) = (0, 0) }
     movesData = isTransfer
@@ -117,7 +136,8 @@ struct ThreadLoad {
 
   mutating func owe(_ cost: Nanoseconds) { debt = debt + min(max(cost, .zero), Self.highestCost) }
 
-  /// Returns the virtual time that the thread owes and clears it; nil while that is too little to stall for.
+  /// Returns the virtual time by which the thread is to be delayed, and clears it; nil while it is below
+  /// `leastPayment`.
   mutating func takeDebt() -> Nanoseconds? {
     assert(debt >= .zero, "a thread is never owed time")
     guard debt >= Self.leastPayment else { return nil }
@@ -130,10 +150,11 @@ struct ThreadLoad {
     waitStart = now
   }
 
-  /// Notes the end of a wait, which resets the thread's counts if it was a rest.
+  /// Notes the end of a wait, and resets the thread's counts if it was a rest, which shows that the thread is not busy.
   ///
-  /// It was none if other threads could run throughout: two threads that wake each other stay busy. Busy threads also
-  /// take turns at an interpreter's lock, so a short futex wait forgives little while another thread is busy.
+  /// A wait is no rest if other threads could run throughout: two threads that wake each other stay busy. Busy threads
+  /// also alternate at an interpreter's global lock, so a short futex wait lowers the counts only a little while
+  /// another thread is busy.
   mutating func endWait(after later: VirtualClock.Pauses, at now: ProgramInstant, isAtFutex: Bool) {
     guard later.all != pauses.all else { return }
     let isRest: Bool = later.idle != pauses.idle || !isAtFutex || now - waitStart >= Self.leastRest

@@ -1,13 +1,13 @@
 #if os(Linux)
 import Determinism
 
-/// Decides which waiting threads become runnable, and draws from the seed which runnable one takes the next turn.
+/// Decides which waiting threads become runnable, and picks the one that runs next with seeded randomness.
 final class ThreadScheduler {
   private let table: ProcessTable
   private let randomness: ProgramRandomness
   private let switching: Ratio
   private var current: TracedThread?
-  /// A thread that gets every turn for which it is runnable, without a draw; it is the one that has stopped the clock.
+  /// The thread that has stopped the virtual clock, if any; whenever it is runnable, it is picked before all others.
   var favourite: TracedThread?
   private var hasChanged: Bool = false
   /// The threads that `wakeThreads` has found runnable, kept so that `nextThread` need not scan all threads again.
@@ -15,8 +15,10 @@ final class ThreadScheduler {
   /// How often `noteChange` has been called.
   private(set) var changes: Int = 0
 
-  /// Creates a scheduler; `switching` is the probability that the next thread is drawn anew at a call, in parts per
-  /// million.
+  /// Creates a scheduler.
+  ///
+  /// `switching` is the probability, in parts per million, that the next thread is picked at random at a system call
+  /// although the current one could go on.
   init(of table: ProcessTable, randomness: ProgramRandomness, switching: UInt64) {
     (self.table, self.randomness) = (table, randomness)
     self.switching = Ratio(switching, in: 1_000_000)
@@ -26,7 +28,7 @@ final class ThreadScheduler {
   /// again.
   func noteChange() { (hasChanged, changes) = (true, changes + 1) }
 
-  /// Forgets which thread ran last, so that the next turn goes to any runnable one with equal probability.
+  /// Forgets which thread ran last, so that every runnable thread is equally likely to run next.
   func forgetCurrent() { current = nil }
 
   /// Makes runnable the threads whose waits may be over; returns the earliest deadline that is left.
@@ -49,7 +51,7 @@ final class ThreadScheduler {
     return earliest
   }
 
-  /// Picks the thread that takes the next turn, or nil if none is runnable; call it right after `wakeThreads`.
+  /// Picks the thread that runs next, or nil if none is runnable; call it right after `wakeThreads`.
   func nextThread() -> TracedThread? {
     assert(runnable.allSatisfy(\.isRunnable), "no thread has been held since wakeThreads")
     defer { runnable.removeAll(keepingCapacity: true) }

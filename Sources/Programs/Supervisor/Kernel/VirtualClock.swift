@@ -2,14 +2,15 @@
 import Determinism
 import OrreryPlatform
 
-/// The virtual clock of a supervised program: the simulation's time, plus what the program's calls have cost since it
-/// was let run.
+/// The virtual clock of a supervised program.
+///
+/// It shows the simulation's time, plus what the program's system calls have cost since the simulation last resumed it.
 final class VirtualClock {
   /// The clocks that a program can read.
   enum Kind {
     case monotonic, wall, processor
 
-    /// The clock with an ID of Linux; negative ones measure the processor time of a thread or process.
+    /// Maps a Linux clock ID to its kind; negative IDs measure the processor time of a thread or process.
     init(identifier: Int32) {
       self =
         switch identifier {
@@ -20,8 +21,9 @@ final class VirtualClock {
     }
   }
 
-  /// How often no thread was runnable (`all`), and how often the program was idle then, with no thread preempted or due
-  /// soon (`idle`).
+  /// Counts of the moments at which none of the program's threads was runnable.
+  ///
+  /// `all` counts each one, and `idle` only those at which no thread was preempted or about to wake.
   struct Pauses {
     var all: Int = 0
     var idle: Int = 0
@@ -33,9 +35,12 @@ final class VirtualClock {
   private static let uptime: Nanoseconds = .seconds(1_000)
   /// The virtual time that every trapped call takes, so that a loop which waits for the clock comes to an end.
   private static let callCost: Nanoseconds = Nanoseconds(200)
-  /// How many polls are free after the clock is stopped; a program that makes more must be waiting for the clock.
+  /// How many polls (clock readings or yields) take no time after the clock is stopped.
+  ///
+  /// A program that makes more must be waiting for the clock to advance.
   private static let pollsWhileStopped: Int = 50_000
-  /// After this many empty polls in a row, the next one is made to wait for input or for `dozingTime`.
+  /// How many non-blocking polls in a row may find nothing before the next one is made to wait for input or
+  /// `dozingTime`.
   private static let mostEmptyPolls: Int = 20
   /// How long a busy-polling thread is put to sleep; longer saves more calls, but makes its timers later.
   static let dozingTime: Nanoseconds = .milliseconds(5)
@@ -43,7 +48,8 @@ final class VirtualClock {
   ///
   /// A larger lead saves events of the simulation, but the program sees its input later by up to as much.
   private static let computingLead: Nanoseconds = .milliseconds(1)
-  /// A sleep that ends within this lead over the simulation's time is skipped at once, without an event.
+  /// How far past the simulation's time a sleep may end for the clock to jump there at once, without a simulation
+  /// event.
   private static let sleepingLead: Nanoseconds = .microseconds(200)
   /// How far a program may be ahead of the simulation's time when it sends a message.
   ///
@@ -54,7 +60,9 @@ final class VirtualClock {
   private(set) var now: ProgramInstant = .start
   /// Whether calls take no virtual time, as a test runner can ask; waits still take their time.
   var isStopped: Bool = false { didSet { freePolls = isStopped ? Self.pollsWhileStopped : 0 } }
-  /// How many more polls take no time while the clock is stopped; a loop that waits for the clock must end even then.
+  /// How many more polls (clock readings or yields) take no time while the clock is stopped.
+  ///
+  /// The number is limited because a loop that waits for the clock must end even then.
   private var freePolls: Int = 0
   private let randomness: ProgramRandomness
   /// The simulation's time when it last let the program run.
@@ -67,7 +75,7 @@ final class VirtualClock {
   private(set) var signsOfLife: Int = 0
   /// How many polls in a row have found nothing, without waiting.
   private var emptyPolls: Int = 0
-  /// The descriptors that the current run of empty polls has tried.
+  /// The descriptors that have been tried in the current series of polls that found nothing.
   private var emptyFiles: Set<Int32> = []
 
   init(randomness: ProgramRandomness, epoch: RawInstant) {
@@ -77,7 +85,9 @@ final class VirtualClock {
   var isFarAhead: Bool { now - world > Self.computingLead }
   var maySend: Bool { now - world <= Self.sendingLead }
 
-  /// Moves on to the simulation's time, at which the node's wall clock shows `wallClock` after the `epoch`.
+  /// Advances the clock to the simulation's time `world`, unless it is already ahead.
+  ///
+  /// At that time the node's wall clock shows `wallClock` nanoseconds after the `epoch`.
   func catchUp(with world: ProgramInstant, wallClock: RawInstant) {
     self.world = world
     now = max(now, world)
@@ -110,7 +120,7 @@ final class VirtualClock {
     processorTime = processorTime + slice
   }
 
-  /// Draws a time between half and one and a half times a cost.
+  /// Returns a seeded random duration between half and one and a half times `cost`.
   ///
   /// With a fixed cost, a loop that waits for a tick between two of its readings could miss every tick.
   func varying(_ cost: Nanoseconds) -> Nanoseconds {
@@ -119,8 +129,8 @@ final class VirtualClock {
     return cost / 2 + Nanoseconds(Int64(extra))
   }
 
-  /// Notes that no thread can run until a deadline, and returns true if that is so near that the clock has jumped to
-  /// it.
+  /// Notes that no thread can run until a deadline, and jumps there if it is near; returns whether the clock has
+  /// jumped.
   ///
   /// The jump spares the simulation an event.
   func pause(until deadline: ProgramInstant, isComputing: Bool) -> Bool {
@@ -139,10 +149,10 @@ final class VirtualClock {
   /// Notes that a poll, read or write has found something to do.
   func noteProgress() { emptyPolls = 0 }
 
-  /// Counts a poll that has found nothing, and returns how long it waits, or nil for no limit; a busy poller is made to
-  /// sleep.
+  /// Counts a poll that has found nothing, and returns how long it is to wait, or nil for no limit.
   ///
-  /// The first try of a descriptor never waits: a program that tries each of its connections once is not busy.
+  /// That is its own `timeout`, except that a busy poller is made to sleep for `dozingTime`. The first try of a
+  /// descriptor is never made to sleep: a program that tries each of its connections once is not busy.
   func noteEmptyPoll(timeout: Nanoseconds?, of file: Int32?) -> Nanoseconds? {
     if emptyPolls == 0 { emptyFiles.removeAll(keepingCapacity: true) }
     emptyPolls = timeout == .zero ? emptyPolls + 1 : 0

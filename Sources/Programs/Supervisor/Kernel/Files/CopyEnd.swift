@@ -9,7 +9,7 @@ struct CopyEnd {
   let number: Int32
   let file: any OpenFile
   let copy: Descriptor
-  /// Where the program keeps the file offset for the copy; null if the descriptor's own offset is used.
+  /// The address of the file offset that the program passed to the call; null if the descriptor's own offset is used.
   let offset: Pointer<Int>
   /// The offset at which the copy begins; zero for a file that has none.
   let start: Int
@@ -35,7 +35,7 @@ struct CopyEnd {
   /// Whether the file is a socket of datagrams or packets, for which copies are not simulated.
   var keepsMessageBounds: Bool { socket.map { !$0.socket.isStream } ?? copy.keepsMessageBounds }
 
-  /// Whether Linux can copy from and to this kind of file.
+  /// Whether Linux supports this kind of file as the source or target of a call such as `sendfile` or `splice`.
   var isSuitable: Bool {
     file.isSeekable ? !status.isDirectory : isPipe || isSocket || status.isRegular
   }

@@ -4,10 +4,11 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// The open files of a process by their descriptors, Linux's `files_struct`.
+/// The open files of a process by their descriptors, like Linux's `files_struct`.
 ///
-/// The kernel chooses all numbers. The table follows dup, close, fork and exec, and a file ends with its last entry.
-/// A file with state of its own is entered when it is opened, and any other when a call first asks for it.
+/// The real kernel chooses all descriptor numbers. The table mirrors dup, close, fork and exec, and a file is closed
+/// when its last entry goes. A file with simulated state is entered when it is opened, and any other when a system call
+/// first uses it.
 final class DescriptorTable {
   /// The open files by ascending descriptor, which is the order in which they become ready within one instant.
   private(set) var all: SortedMap<Int32, any OpenFile> = SortedMap()
@@ -19,7 +20,7 @@ final class DescriptorTable {
     self.inFlight = inFlight
   }
 
-  /// Another table with the same open files, as `fork` and `exec` make it.
+  /// Returns a separate table with the same open files, as `fork` and `exec` make it.
   func unshared() -> DescriptorTable {
     let copy: DescriptorTable = DescriptorTable(inFlight: inFlight)
     copy.all = all
@@ -60,8 +61,9 @@ extension SimulatedKernel {
     return process.files[number]
   }
 
-  /// Wraps a duplicate of a program's descriptor in the `OpenFile` for its kind of file; nothing else tells the kinds
-  /// apart.
+  /// Wraps a duplicate of a program's descriptor in the `OpenFile` for its kind of file.
+  ///
+  /// This is the only place that classifies real files.
   private func recognize(_ copy: Descriptor) -> any OpenFile {
     let status: stat = copy.status
     if let stream = files[status.inode]?.output { return OutputFile(copy, stream: stream) }

@@ -26,7 +26,7 @@ struct FileHolders {
     disk.writablyMappedFiles = { Set(all().flatMap(\.writablyMapped)) }
   }
 
-  /// The numbers of the disk's deleted files that a process still has open or mapped.
+  /// The virtual inode numbers of the disk's deleted files that a process still has open or mapped.
   var orphans: Set<Int> {
     var inodes: Set<ino_t> = []
     for thread in kernel.table.oneThreadOfEachProcess {
@@ -70,7 +70,7 @@ struct FileHolders {
 
   /// Whether a mapping's path lies on this disk.
   ///
-  /// An inode number alone could be that of a file on another device.
+  /// The path is checked because an inode number alone could be that of a file on another device.
   private func mayBeOnDisk(_ mapping: Mapping) -> Bool {
     guard let host = kernel.host else { return false }
     if let (mount, _) = host.mount(at: mapping.path) { return mount.volume.disk === disk }
@@ -84,7 +84,8 @@ struct FileHolders {
 
   /// Opens the file behind a mapping, by its path or else by its inode number.
   ///
-  /// The path may have been removed, and on overlayfs the number may differ from what `stat` gives.
+  /// Both ways are needed: the path may have been removed, and on overlayfs the number may differ from what `stat`
+  /// gives.
   private func handle(of mapping: Mapping) -> Descriptor? {
     kernel.view.open(mapping.path)
       ?? disk.mapped.lazy.compactMap(\.mapped?.handle).first { $0.status.st_ino == mapping.inode }

@@ -4,18 +4,17 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// What the simulated kernel remembers about real files that are not on a node's simulated disk, such as their virtual
-/// inode numbers.
+/// The simulated metadata, such as virtual inode numbers, of the real files that are not on a node's simulated disk.
 ///
-/// It is the kernel's only map from real inodes, which change in a branch of a snapshot. So whatever is stored in a
-/// `Record` follows its file there.
+/// It is the simulated kernel's only map keyed by real inodes, which change when a run is restored from a snapshot. The
+/// map is rekeyed then, so whatever is stored in a `Record` stays with its file.
 final class FileTable {
   final class Record {
     /// The virtual inode number that programs see; nil until a program has asked for it.
     fileprivate var number: Int?
     /// The file's virtual owner and times; nil until a call has changed the file.
     var attributes: FileAttributes?
-    /// The file's number among the program's `Streams`, if it is stdout, stderr or another captured output.
+    /// The file's stream number in `Streams`, if it is the program's stdout, stderr or another captured output.
     var output: Int?
     /// The owners that `F_SETOWN` has set, by access mode, since the two ends of a pipe have one inode.
     var owners: [Int32: FileOwner] = [:]
@@ -26,7 +25,7 @@ final class FileTable {
   private var records: [Inode: Record] = [:]
   /// The records of the folders in the node's writable overlay, by path.
   ///
-  /// An overlay gives a folder a new inode once it has left the kernel's cache.
+  /// They are kept by path because overlayfs gives a folder a new inode once it has left the kernel's cache.
   private var folders: [String: Record] = [:]
   /// The next virtual inode number; they begin far above those that a node's disk gives its files.
   private var nextNumber: Int = 1_000_000
@@ -63,9 +62,10 @@ final class FileTable {
     return number
   }
 
-  /// Gives a folder of the node's overlay the record that its path had, although its inode may have changed.
+  /// Links an overlayfs folder's current inode to the record that is kept for its path, since the inode may have
+  /// changed.
   ///
-  /// Call it before the file is numbered.
+  /// Call it before asking for the folder's virtual inode number.
   func recognize(_ status: stat, inLayerAt path: @autoclosure () -> String?) {
     guard status.isDirectory, records[status.inode]?.number == nil, let path = path() else {
       return

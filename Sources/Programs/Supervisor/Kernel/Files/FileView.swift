@@ -35,21 +35,23 @@ final class FileView {
     root?.openAsRoot(path, resolving: flags) ?? -Int(EBADF)
   }
 
-  /// The regular file at a path, open for reading.
+  /// Opens the regular file at a path for reading; nil if there is none.
   func reading(_ path: String) -> Descriptor? {
     guard let handle = open(path), handle.status.isRegular else { return nil }
     defer { withExtendedLifetime(handle) {} }
     return Descriptor.open("/proc/self/fd/\(handle.number)", flags: O_RDONLY)
   }
 
-  /// The entries of the folder at a path, in order.
+  /// The names of the entries in the folder at a path, in order.
   func names(in path: String) -> [String] {
     guard let handle = open(path) else { return [] }
     defer { withExtendedLifetime(handle) {} }
     return FileTree.names(in: "/proc/self/fd/\(handle.number)")
   }
 
-  /// The `lstat` of a path of the node whose folders are no symbolic links; nil if nothing is there.
+  /// The `lstat` of a path on the node; nil if nothing is there.
+  ///
+  /// The folders in the path must not be symbolic links.
   func status(of path: String) -> stat? {
     var status: stat = stat()
     return fstatat(root?.number ?? -1, FileName.bytes(of: "." + path), &status, AT_SYMLINK_NOFOLLOW)
@@ -57,11 +59,11 @@ final class FileView {
   }
 }
 
-/// Paths through the magic links of `/proc`, such as `/dev/stderr`, which only their own process can follow.
+/// Resolves paths through the magic links of `/proc`, such as `/dev/stderr`, which only their own process can follow.
 extension FileView {
   private static let mostLinks: Int = 40
 
-  /// Whether the walk to a path, or as far as that exists, meets a symbolic link.
+  /// Whether resolving a path, as far as it exists, meets a symbolic link.
   func passesLink(_ path: String) -> Bool {
     let resolveNoLinks: Int = 0x04
     let number: Int = openNumber(path, resolving: resolveNoLinks)

@@ -2,15 +2,20 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Keeps alive the simulated files whose descriptors are being passed through Unix sockets, while no process may hold
-/// them.
+/// Keeps simulated files open while their descriptors are in transit through Unix sockets (`SCM_RIGHTS`).
+///
+/// During that time, it may be that no process has them open.
 final class FilesInFlight {
   /// A simulated file that was sent through a Unix socket, and how to recognize its real descriptor on arrival.
   struct Passenger {
     private enum Mark {
-      /// A socket is recognized by its placeholder's inode; the epoll instance reports that for as long as it is open.
+      /// A socket, recognized by the inode of the real socket that stands in for it.
+      ///
+      /// The epoll instance `watch` reports an event for as long as that real socket is open.
       case socket(Inode, watch: Descriptor)
-      /// Other placeholders share one inode, so they are recognized by a duplicate, which no program can notice.
+      /// Any other simulated file, recognized by a duplicate of the real descriptor that stands in for it.
+      ///
+      /// Such stand-ins share one inode, and no program can notice the duplicate.
       case copy(Descriptor)
       /// A directory is recognized by its inode, since a duplicate would keep its `flock` if it is never received.
       case directory(Inode)
@@ -39,7 +44,8 @@ final class FilesInFlight {
       guard result == 0 else { return nil }
     }
 
-    /// Whether the real kernel has dropped the socket's descriptor with its message, and no process has it either.
+    /// Whether the file is a socket that can never arrive: its message was discarded, and no process has it open
+    /// either.
     fileprivate var isLost: Bool {
       guard case .socket(_, let watch) = mark else { return false }
       return watch.ready(for: POLLIN) == 0
@@ -64,7 +70,7 @@ final class FilesInFlight {
     return isPeeking ? passengers[index].file : passengers.remove(at: index).file
   }
 
-  /// Closes the sockets that nobody can receive any more, one by one.
+  /// Closes, one by one, the sockets in transit that no process can receive any more.
   func dropLostPassengers() {
     while let index = passengers.firstIndex(where: \.isLost) { passengers.remove(at: index) }
   }

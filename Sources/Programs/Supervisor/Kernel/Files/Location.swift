@@ -11,7 +11,9 @@ final class Location {
     let status: stat
     let location: Location
 
-    /// Whether Orrery or a program has made or changed the file in this run; a system service's folder counts as such.
+    /// Whether Orrery or a program has created or changed the file in this run.
+    ///
+    /// A system service's folder that is marked as the node's own (see `OwnerMark`) counts as such.
     var isMadeByRun: Bool {
       if !status.isRegular, let mark = OwnerMark(of: status) { return mark == .node }
       return status.st_nlink == 0 || location.isOfRun(status)
@@ -100,7 +102,8 @@ final class Location {
     return !path.isPath(within: NodePaths.scenario)
   }
 
-  /// Decides a call by where the path leads: into `/proc` or `/sys`, to a pseudo-terminal, or to a real file.
+  /// Handles a system call with the closure for where its path leads: `/proc` or `/sys`, a pseudo-terminal, or a real
+  /// file.
   ///
   /// A path that names nothing in `/proc` or `/sys` fails. Without `atTerminal`, a pseudo-terminal is treated as a real
   /// path, at which there is nothing.
@@ -144,7 +147,7 @@ extension CallContext {
     pathAt(index, follows: flags & AT_SYMLINK_NOFOLLOW == 0)
   }
 
-  /// The path in the call's argument at an index, for a call that does not follow a symbolic link at its end.
+  /// The path in the call's argument at an index, for a call that does not follow a symbolic link at the path's end.
   func entry(_ index: Int) -> Location { path(index, follows: false) }
 
   func entryAt(_ index: Int) -> Location { pathAt(index, follows: false) }

@@ -4,8 +4,9 @@ import OrreryPlatform
 
 /// An open file description, Linux's `struct file`, which the descriptors from `dup`, `fork` and `exec` share.
 ///
-/// Calls ask the file and never its kind, so every way to read or write reaches every kind. The defaults leave a call
-/// to the real kernel. Offset and status flags stay in the real file. Only the thread of its program touches it.
+/// System call handlers use these methods and never test the kind of file, so every way to read or write works for
+/// every kind. The default implementations leave a call to the real kernel. Offset and status flags stay in the real
+/// file. Only the supervisor's thread that runs the file's program touches it.
 protocol OpenFile: AnyObject, Sendable {
   /// Whether the file has simulated state, which must travel with its descriptor when that is passed through a Unix
   /// socket.
@@ -14,7 +15,7 @@ protocol OpenFile: AnyObject, Sendable {
   var isSeekable: Bool { get }
   /// Whether the file supports `send` and `recv`.
   var isSocket: Bool { get }
-  /// The text of the file's link in `/proc/PID/fd`; nil if the real link is right.
+  /// The target that the file's link in `/proc/PID/fd` shows; nil if the real link's target is right.
   var linkText: String? { get }
 
   /// Which of the wanted `poll` events the file has now; the result may include others.
@@ -26,8 +27,9 @@ protocol OpenFile: AnyObject, Sendable {
 
   /// Returns the file's next bytes for `sendfile` or `splice` without consuming them; nil if they cannot be read.
   func peek(at end: CopyEnd, atMost limit: Int, in call: CallContext) -> [UInt8]?
-  /// Writes bytes that `sendfile` or `splice` copies to this file; answers with how many it takes without waiting, or
-  /// fails.
+  /// Writes bytes that `sendfile` or `splice` copies to this file.
+  ///
+  /// The result is the number of bytes that the file accepts without blocking, or a failure.
   func take(_ bytes: [UInt8], at end: CopyEnd, in call: CallContext) -> Treatment
 }
 

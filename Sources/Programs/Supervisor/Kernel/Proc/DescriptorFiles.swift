@@ -31,7 +31,7 @@ struct DescriptorFiles {
 
   var details: ProcEntry { folder { .text(describe($0)) } }
 
-  /// The real status of an open file.
+  /// The real `stat` of the file behind one of the process's descriptors; nil if that is not open.
   func status(of number: Int32) -> stat? {
     var status = stat()
     return stat("/proc/" + path(of: number), &status) == 0 ? status : nil

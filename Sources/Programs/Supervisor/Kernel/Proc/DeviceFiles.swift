@@ -1,7 +1,9 @@
 #if os(Linux)
 import OrreryTCP
 
-/// The files of `/sys`: one socket with a core for each processor, one NUMA node, one disk, and one cgroup.
+/// Generates a node's simulated `/sys`.
+///
+/// It shows one CPU socket with a core for each processor, one NUMA node, one disk, and one cgroup.
 struct DeviceFiles {
   private static let fixed: String = """
     block/vda/dev 254:0\nblock/vda/queue/hw_sector_size 512\nblock/vda/queue/logical_block_size 512

@@ -3,7 +3,7 @@ import Determinism
 import OrreryPlatform
 import OrreryTCP
 
-/// The files of `/proc/sys`, none of which can be written.
+/// Generates a node's simulated `/proc/sys`, in which no file can be written.
 struct KernelSettings {
   static let release: String = "6.1.0"
 

@@ -20,7 +20,7 @@ struct Machine {
     (thread?.traits.affinity ?? .max) & everyProcessor
   }
 
-  /// The processor that a thread is on; threads are spread over those that they may use.
+  /// The number of the processor on which a thread is reported to run; threads are spread over their affinity masks.
   func processor(of thread: TracedThread) -> Int {
     let allowed: [Int] = Self.members(of: affinity(of: thread))
     return allowed[Int(thread.virtualIdentifier) % allowed.count]

@@ -6,7 +6,7 @@ import OrreryPlatform
 
 /// Generates the files of `/proc` that describe a whole node, such as `meminfo` and `cpuinfo`.
 struct MachineFiles {
-  /// The `st_dev` of `/proc` and of `/sys`; the machine's files have 1, and those of the node's disk 2.
+  /// The `st_dev` of `/proc` and of `/sys`; files of the real machine show 1, and those of the node's simulated disk 2.
   static let devices: (proc: dev_t, sys: dev_t) = (3, 4)
 
   /// The text of `/proc/cgroups`; the JVM reads no limits unless all of these controllers are listed.
@@ -82,7 +82,8 @@ struct MachineFiles {
     "0.00 0.00 0.00 \(running)/\(threads.count) \(threads.map(\.virtualIdentifier).max() ?? 1)"
   }
 
-  /// The busy and idle clock ticks of one processor, for `/proc/stat`; all have done the same share of the work.
+  /// The busy and idle clock ticks of one processor, for `/proc/stat`; all processors report an equal share of the
+  /// work.
   private var ticks: (busy: Int, idle: Int) {
     let busy: Int = Int(clock.reading(of: .processor)) / tree.machine.processors
     return (

@@ -6,24 +6,24 @@ import OrreryPlatform
 
 /// The memory map and memory usage of a process, as the simulated `/proc` reports them.
 ///
-/// Private anonymous memory counts by its touched pages, which the program alone decides. Which pages of files and of
-/// shared memory are mapped depends on the machine's page cache, and those of stacks on its processor, so these count
-/// up to a bound.
+/// The resident size of private anonymous memory is that of its touched pages, which the program alone decides. Which
+/// pages of files and of shared memory are resident depends on the real machine's page cache, and those of stacks on
+/// its processor, so such a mapping is reported as resident up to a fixed bound.
 struct MemoryMap {
   private typealias Part = (mapping: Mapping, resident: Int)
 
   /// The most bytes of a mapped file, or of shared memory, that are reported as resident.
   private static let mostResident: Int = 8 << 20
-  /// The unit in which touched memory is reported.
+  /// The multiple to which the size of touched memory is rounded up in reports.
   ///
-  /// A signal's frame may touch a page more on another processor, so touched memory is rounded up to this.
+  /// The rounding hides that a signal's frame may touch one page more on another processor model.
   private static let grain: Int = 1 << 20
   /// For how long `/proc/PID/stat` repeats its memory figures while no mapping changes; servers poll it, and measuring
   /// is slow.
   private static let interval: Nanoseconds = .seconds(1)
   /// The bytes reported as resident for a thread's stack of which little has been touched.
   private static let mostResidentStack: Int = 64 << 10
-  /// An inaccessible mapping up to this size is taken for the guard below a thread's stack.
+  /// The size of the largest inaccessible mapping that is taken for the guard pages below a thread's stack.
   private static let largestGuard: Int = 64 << 10
 
   private let tree: ProcTree
@@ -157,7 +157,7 @@ struct MemoryMap {
     return amounts.map { "\($0):\t" + "\($1 >> 10) kB\n".padded(to: 12) }.joined()
   }
 
-  /// The text of `/proc/PID/maps`, or with amounts that of `smaps`.
+  /// The text of `/proc/PID/maps`, or that of `smaps` if `withAmounts` is set.
   func text(withAmounts: Bool) -> String {
     var (text, file): (String, (path: String, identity: String)) = ("", ("", "00:00 0"))
     for part in parts {

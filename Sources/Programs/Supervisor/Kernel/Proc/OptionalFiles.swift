@@ -1,6 +1,7 @@
 #if os(Linux)
-/// The files of `/proc` and `/sys` that an ordinary virtual machine lacks too, so that a look for one is not reported
-/// as unsimulated.
+/// The files of `/proc` and `/sys` that an ordinary virtual machine may lack too.
+///
+/// A program that looks for one is not reported as using a feature that Orrery does not simulate.
 enum OptionalFiles {
   /// The optional names in each folder, separated by spaces, with `N` for any number.
   private static let names: [String: String] = [

@@ -60,7 +60,7 @@ struct ProcCalls: ServerCallHandler {
 
   /// Fails a call on a missing path of `/proc` or `/sys`, and reports it as unsimulated if every Linux has that file.
   ///
-  /// A process, thread or descriptor that is gone is not reported.
+  /// The path of a process, thread or descriptor that does not exist is not reported.
   func miss(_ path: String) -> Treatment {
     guard !OptionalFiles.contains(path) else { return .failure(ENOENT) }
     let parts: [Substring] = path.split(separator: "/")

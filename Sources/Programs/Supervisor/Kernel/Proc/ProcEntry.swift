@@ -11,7 +11,10 @@ enum ProcEntry {
   case file(read: () -> [UInt8], write: (([UInt8]) -> Int32)?)
   /// A relative symbolic link that stays within `/proc` or `/sys`.
   case link(String)
-  /// A link that reads as `text`, and leads wherever the one at `real` in the machine's `/proc` does.
+  /// A magic link, such as `/proc/PID/fd/3`, for which `readlink` gives `text`.
+  ///
+  /// It leads wherever the link at the path `real` in the real `/proc` does. `socket` is the inode number of the
+  /// simulated socket behind it, if any.
   case magicLink(real: String, text: () -> String, socket: Int?)
 
   static func listing(_ list: @escaping () -> Listing) -> ProcEntry {
@@ -66,7 +69,7 @@ enum ProcEntry {
 }
 
 extension String {
-  /// A number in hexadecimal, with zeros before it up to a width.
+  /// Formats a number in hexadecimal, padded with leading zeros to a width.
   init(hex number: some BinaryInteger, width: Int) {
     self = String(number, radix: 16).padded(to: width, with: "0")
   }

@@ -17,12 +17,13 @@ final class ProcMount {
     ("dev/stderr", "/proc/self/fd/2"),
   ]
   private static let ownLinks: [String] = ["self", "thread-self"]
-  /// Stale entries are removed once this many new ones have been made; each sweep looks at all of them.
+  /// How many new entries are created in the mounts before stale ones are removed; each such sweep looks at all
+  /// entries.
   private static let mostEntries: Int = 2_000
 
-  /// Whether the program has ever opened an entry of `/proc` or `/sys`, and whether it has opened a folder there.
+  /// Whether the program has ever opened any entry of `/proc` or `/sys`, and whether it has opened a folder there.
   private(set) var hasOpened: (entry: Bool, folder: Bool) = (false, false)
-  /// When the program made its first call, by the monotonic clock.
+  /// When the program made its first system call, by the monotonic clock.
   let start: RawInstant
   private let view: FileView
   private let root: Descriptor?
@@ -57,14 +58,18 @@ final class ProcMount {
     return path.hasSuffix(mark) ? String(path.dropLast(mark.count)) : path
   }
 
-  /// Charges a thread with the processor time that has passed since the last call of the program.
+  /// Adds the processor time since the program's previous system call to the figures of a thread and its process.
+  ///
+  /// `total` is the processor time that the whole program has used so far.
   func charge(_ thread: TracedThread, until total: RawDuration) {
     thread.traits.processorTime += total - charged
     thread.process.traits.processorTime += total - charged
     charged = total
   }
 
-  /// Creates the real entries along a path for a call that opens the last; `restoreOwnLinks` must follow that call.
+  /// Creates the real entries along a path that a system call is about to open.
+  ///
+  /// Call `restoreOwnLinks` after that system call.
   func prepare(toOpen walk: ProcWalk) {
     for step in walk.steps { make(step) }
     for name in Self.ownLinks where walk.steps.contains(where: { $0.path == "/proc/\(name)" }) {
@@ -103,9 +108,9 @@ final class ProcMount {
     (made, limit) = (kept.reversed(), Self.mostEntries + 2 * kept.count)
   }
 
-  /// Whether the folder of a path can be reached without a symbolic link.
+  /// Whether the parent folder of a path can be reached without a symbolic link.
   ///
-  /// A link that the program has put there would lead us to the machine's own files.
+  /// A link that the program has put there would lead the supervisor to the real machine's files.
   private func isInside(_ path: String) -> Bool { !view.passesLink(FileTree.folder(of: path)) }
 
   private func make(_ step: ProcWalk.ResolvedEntry) {

@@ -2,10 +2,10 @@
 import Determinism
 import OrreryPlatform
 
-/// A node's `/proc` and `/sys` as one thread sees them at one instant.
+/// A node's simulated `/proc` and `/sys`, as one thread sees them at one instant.
 ///
-/// Nothing in them may differ between two runs of a seed, so of the machine's own files only those parts are
-/// passed on that the program itself has decided.
+/// Nothing in them may differ between two runs of a seed, so they copy from the real `/proc` only those parts that the
+/// program itself has decided.
 struct ProcTree {
   let kernel: SimulatedKernel
   let host: Host

@@ -29,7 +29,9 @@ struct ProcWalk {
 
   enum End {
     case found(ResolvedEntry)
-    /// The path leads out to a real file; `socket` is the inode of a simulated socket if it ends at the link of one.
+    /// The path leads out of `/proc` and `/sys` to a real file.
+    ///
+    /// If it ends at the descriptor link of a simulated socket, `socket` is that socket's inode number.
     case outside(socket: Int?)
     case missing(path: String)
     case belowFile

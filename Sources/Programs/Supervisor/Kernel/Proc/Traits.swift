@@ -10,8 +10,9 @@ struct ThreadTraits {
   /// The thread's affinity mask, which may have bits for processors that the node lacks.
   var affinity: UInt64 = .max
   var niceness: Int = 0
-  /// The name that was written to the thread's `comm`, and its real name then; the given one holds until the real one
-  /// changes.
+  /// The name that was written to the thread's simulated `comm` file, and the thread's real name at that moment.
+  ///
+  /// The written name applies until the real one changes.
   var name: (given: [UInt8], real: [UInt8])?
 }
 
@@ -21,22 +22,25 @@ struct ProcessTraits {
   var processorTime: RawDuration = 0
   var outOfMemoryAdjustment: Int = 0
   var coreDumpFilter: Int = 0x33
-  /// The user who has logged in; the greatest value stands for none.
+  /// The login user ID that `/proc/PID/loginuid` shows; the greatest value means that it is not set.
   var loginUser: uid_t = .max
-  /// The number of the command beside the server that the process is or descends from; nil for the server's own
-  /// processes.
+  /// The number of the auxiliary command, run on the server's node, to which the process belongs or from which it
+  /// descends.
+  ///
+  /// It is nil for the server's own processes.
   var command: Int?
-  /// How many descriptors the process may have while a `DescriptorLimit` is in effect.
+  /// How many descriptors the process may have open while the fault of descriptor exhaustion, `DescriptorLimit`, is
+  /// active.
   var mostDescriptors: Int = 0
   /// The memory figures that `/proc/PID/stat` last reported for the process.
   var memory: MemoryMap.Totals?
   var largeMappings: LargeMappings?
-  /// Why no snapshot can be taken while this process lives, if so; see `UnrestoredState`.
+  /// Why no snapshot can be taken while this process lives, or nil if it prevents none; see `UnrestoredState`.
   var snapshotObstacle: String?
 }
 
 extension TracedThread {
-  /// Copies to this new thread, and to its process if that is new too, the traits of the thread that created it.
+  /// Initializes this new thread's traits from the thread that created it, and those of its process if that is new too.
   func inheritTraits(from parent: TracedThread, at now: RawInstant) {
     traits = parent.traits
     (traits.start, traits.processorTime) = (now, 0)

@@ -18,7 +18,7 @@ struct TerminalSettings: BitwiseCopyable {
   func has(_ flags: Int32) -> Bool { local & flags == flags }
 }
 
-/// What Linux does between the two ends of a terminal: line editing, echo, signal keys and line ends.
+/// The simulated line discipline of a terminal: line editing, echo, signal keys and the translation of line ends.
 struct LineDiscipline {
   /// How many bytes each direction of a terminal buffers before a writer has to wait.
   static let capacity: Int = 16_384
@@ -38,7 +38,7 @@ struct LineDiscipline {
   var signals: [Int32] = []
   /// The finished lines of input that the slave has yet to read; an empty one is an end of file.
   private var lines: [[UInt8]] = []
-  /// The line that is being edited, or without `ICANON` all input.
+  /// The line that is being edited, or all unread input if `ICANON` is off.
   private var unfinished: [UInt8] = []
   private var isNextLiteral: Bool = false
 
@@ -49,7 +49,7 @@ struct LineDiscipline {
   var inputRoom: Int { max(0, Self.capacity - inputCount - lines.count) }
   var outputRoom: Int { max(0, Self.capacity - output.count) }
 
-  /// Whether `poll` calls the slave readable.
+  /// Whether `poll` reports the terminal's slave as readable.
   var hasInput: Bool {
     guard !settings.has(ICANON) else { return !lines.isEmpty }
     return unfinished.count >= (settings[VTIME] == 0 ? max(1, Int(settings[VMIN])) : 1)

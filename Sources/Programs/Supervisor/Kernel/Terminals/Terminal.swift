@@ -2,9 +2,9 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// A pseudo-terminal.
+/// A simulated pseudo-terminal.
 ///
-/// It is simulated whole: a real one hands bytes over in a kernel worker, at a time that we do not control.
+/// No real one is used, since it would pass bytes on in a kernel worker, at a time that we do not control.
 final class Terminal {
   /// A weak reference to an open master or slave of the terminal, which the terminal must not keep open.
   struct End {
@@ -38,9 +38,9 @@ final class Terminal {
     return file
   }
 
-  /// Makes the real eventfds that stand for the terminal's ends readable exactly if those are, for epoll.
+  /// Updates the real eventfd that stands for each open end, so that epoll finds it readable exactly when that end is.
   ///
-  /// New bytes count as a new edge.
+  /// With `hasNewBytes`, edge-triggered epoll gets a new event even if the end was readable already.
   func refresh(hasNewBytes: Bool = false) {
     for file in files {
       let isReadable: Bool = file.events & (POLLIN | POLLHUP) != 0
@@ -90,7 +90,9 @@ final class TerminalFile: SimulatedFile, @unchecked Sendable {
 final class TerminalTable {
   private(set) var all: [Terminal] = []
 
-  /// A new terminal with the lowest free number; it is forgotten unless a file is opened before the next turn.
+  /// Adds a terminal with the lowest free number.
+  ///
+  /// It is removed again unless one of its ends is opened before the scheduler next picks a thread.
   func add(owner: uid_t) -> Terminal {
     var number: Int = 0
     while all.contains(where: { $0.number == number }) { number += 1 }
@@ -102,7 +104,7 @@ final class TerminalTable {
     all.first { $0.control?.session == process.session }
   }
 
-  /// Sends the signals of keys and of hang-ups, and forgets the terminals that are closed.
+  /// Sends the signals that keys such as Ctrl-C and hang-ups have raised, and removes the terminals that are closed.
   func sendSignals(by delivery: SignalDelivery) {
     guard !all.isEmpty else { return }
     for terminal in all {

@@ -5,9 +5,9 @@ import OrreryPlatform
 
 /// An open directory, real or below `/proc` or `/sys`, with the listing that the program is reading.
 ///
-/// The real offset counts the entries that were read, so `lseek` needs no trap.
+/// The real descriptor's offset holds the number of entries read so far, so `lseek` need not be intercepted.
 final class DirectoryFile: OpenFile, @unchecked Sendable {
-  /// An entry, with the inode number that `stat` shows and its `DT_` type.
+  /// A directory entry: its name, the inode number that `stat` shows, and its `DT_` type.
   typealias Entry = (name: [UInt8], inode: Int, type: UInt8)
 
   /// The directory's entries, read all at once at offset 0, so that a program which removes entries while it reads

@@ -4,12 +4,15 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// A regular file on the disk of a real server; every write to the disk passes here.
+/// An open regular file on a real server's simulated disk; every write to the disk passes through this class.
 final class DiskFile: OpenFile, @unchecked Sendable {
   let data: DataFile
   let disk: NodeDisk
   let copy: Descriptor
-  /// True for a file of a shared volume, which calls recognize only by its entry in the descriptor table.
+  /// Whether the file is on a volume that several nodes share.
+  ///
+  /// System call handlers recognize such a file only by its entry in the descriptor table, so that entry must travel
+  /// with a descriptor that is passed on.
   let hasOwnState: Bool
   /// Whether the program has asked for `O_DIRECT`; the real file lacks that flag, since the supervisor's buffers are
   /// not aligned.
@@ -29,7 +32,7 @@ final class DiskFile: OpenFile, @unchecked Sendable {
     }
   }
 
-  /// Decides a read, which the real kernel executes unless this node's NFS cache has an older version of the file.
+  /// Handles a read, which the real kernel executes unless this node's NFS cache has an older version of the file.
   func read(_ access: FileAccess, in call: CallContext) -> Treatment {
     guard hasOwnState, copy.flags & O_ACCMODE != O_WRONLY,
       let version = call.host.mount(of: disk)?.volume.server?.copies.version(
@@ -91,8 +94,9 @@ final class DiskFile: OpenFile, @unchecked Sendable {
       of: .contents([(data, UndoLog.everything)], withInode: withInode), on: [disk])
   }
 
-  /// Ends a write that the supervisor has performed: answers with its length, after a sync if the file has `O_DSYNC` or
-  /// `O_SYNC`.
+  /// Completes a write that the supervisor has performed for the program.
+  ///
+  /// The call returns the write's length, after a simulated sync if the file has `O_DSYNC` or `O_SYNC`.
   func endWrite(to range: Range<Int>, flags: Int32, in call: CallContext) -> Treatment {
     guard flags & O_DSYNC != 0 else { return .answer(range.count) }
     call.thread.call?.progress = range.count
@@ -100,8 +104,9 @@ final class DiskFile: OpenFile, @unchecked Sendable {
       of: .contents([(data, range)], withInode: flags & O_SYNC == O_SYNC), on: [disk])
   }
 
-  /// Tells the simulated disk that a write begins, and returns the change to finish with its result; nil if the disk is
-  /// full.
+  /// Tells the simulated disk that a write begins; nil if the disk is full.
+  ///
+  /// The caller must call `finish` on the returned change, with the write's result.
   private func beginWrite(of count: Int, at start: Int, in call: CallContext) -> DiskChange? {
     let range: Range<Int> = start..<min(start + count, DiskCalls.largestFile)
     guard

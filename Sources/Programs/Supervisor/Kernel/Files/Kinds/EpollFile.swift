@@ -7,8 +7,9 @@ import OrreryTCP
 /// An epoll instance of a real server: the supervisor watches the simulated sockets, and the real kernel all other
 /// files.
 final class EpollFile: SimulatedFile, @unchecked Sendable {
-  /// A simulated file that an epoll instance watches; it is not kept open, so the interest ends with the file's last
-  /// descriptor.
+  /// A simulated file that an epoll instance watches.
+  ///
+  /// This reference does not keep the file open, so the watch ends when the file's last descriptor is closed.
   enum Source: @unchecked Sendable {
     case socket(Socket)
     case epoll(Nested)
@@ -57,7 +58,8 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
 
   let copy: Descriptor
   var interests: SortedMap<Int32, Interest> = SortedMap()
-  /// The descriptor that was reported last; the next report begins after it, so that a small buffer starves none.
+  /// The descriptor that `epoll_wait` reported last; the next report begins after it, so that a small buffer starves
+  /// none.
   private var lastReported: Int32 = -1
 
   init(_ copy: Descriptor) {

@@ -3,8 +3,8 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// The program's stdout, stderr or file of assertions, or the output of a command, whose writes the supervisor
-/// captures.
+/// An output whose writes the supervisor captures: stdout, stderr, the assertion file, or an auxiliary command's
+/// output.
 ///
 /// The bytes are copied straight from the program's memory.
 final class OutputFile: OpenFile {
@@ -26,7 +26,8 @@ final class OutputFile: OpenFile {
 
   /// Captures the bytes of a write.
   ///
-  /// A write that overfills the pipe is short, or goes on once other threads have had their chance.
+  /// A write beyond the pipe's capacity is short if the descriptor is non-blocking; otherwise it continues after other
+  /// threads have had a chance to run.
   func write(_ access: FileAccess, in call: CallContext) -> Treatment {
     guard stream != 0 || call.clock.maySend else { return .postpone }
     call.clock.noteProgress()

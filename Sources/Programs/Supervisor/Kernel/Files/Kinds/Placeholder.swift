@@ -12,7 +12,8 @@ extension ReadableFile {
 
 /// The supervisor's duplicate of the real eventfd that a program holds in place of a simulated file.
 ///
-/// It is readable exactly when the file is, so that poll and the kernel's epoll need to know nothing more.
+/// The eventfd is kept readable exactly when the simulated file is, so that poll and the real epoll work on it
+/// unchanged.
 final class Placeholder {
   let copy: Descriptor
   private(set) var isReadable: Bool = false

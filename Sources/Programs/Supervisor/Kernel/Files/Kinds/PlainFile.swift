@@ -1,5 +1,6 @@
 #if os(Linux)
-/// A regular file outside the disk, or a device such as `/dev/null`; reads and writes never wait.
+/// An open regular file that is not on the simulated disk, or a device such as `/dev/null`; reads and writes never
+/// block.
 final class PlainFile: OpenFile {
   func write(_ access: FileAccess, in call: CallContext) -> Treatment {
     // It is noted beforehand, which spares every write a second stop.

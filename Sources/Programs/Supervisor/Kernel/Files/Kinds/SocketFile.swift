@@ -2,9 +2,10 @@
 import OrreryPlatform
 import OrreryTCP
 
-/// A TCP, UDP or netlink socket as an open file.
+/// A simulated TCP, UDP or netlink socket as an open file.
 ///
-/// The program holds an unconnected Unix socket for it, so that a call which we do not trap reaches nothing.
+/// The program's real descriptor for it is an unconnected Unix socket, so that an untrapped system call reaches
+/// nothing.
 final class SocketFile: SimulatedFile, @unchecked Sendable {
   let socket: Socket
   let stack: NetworkStack

@@ -3,14 +3,15 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// An open real file on which a call may block: a pipe, a Unix socket, an eventfd or a pidfd.
+/// An open real file on which a system call may block: a pipe, a Unix socket, an eventfd or a pidfd.
 ///
-/// The supervisor's duplicate of its descriptor tells whether a call would block, and such a call is held until it
-/// would not.
+/// The supervisor polls its duplicate of the descriptor to learn whether a call would block, and keeps the thread
+/// stopped until it would not.
 final class StreamFile: OpenFile {
-  /// A write of at most this many bytes to a pipe that is ready does not wait.
+  /// The most bytes that can be written without blocking to a pipe that polls as writable.
   private static let atomicWrite: Int = 4_096
-  /// A `sendmsg` of at most this many bytes to a ready Unix socket with the default buffer does not block.
+  /// The most bytes that `sendmsg` is trusted to send without blocking on a writable Unix socket with the default
+  /// buffer.
   private static let wholeMessage: Int = 131_072
 
   let copy: Descriptor
@@ -46,7 +47,8 @@ final class StreamFile: OpenFile {
     return call.isInterrupted() ? .execute : .hold(.change)
   }
 
-  /// Carries out a read with `MSG_WAITALL` in parts, since the real call would block half way; nil if it would not.
+  /// Performs a read with `MSG_WAITALL` in parts, since the real call would block half way; nil if splitting is not
+  /// needed.
   private func read(whole buffer: IOVector, in call: CallContext) -> Treatment? {
     var done: Int = call.thread.call?.progress ?? 0
     let count: Int = min(copy.unreadCount, buffer.length - done)
@@ -121,7 +123,7 @@ final class StreamFile: OpenFile {
     return .answer(result)
   }
 
-  /// Whether Linux fails a transfer at once although `poll` never reports it ready, as on a pipe's wrong end.
+  /// Whether Linux fails a read or write at once although `poll` never reports it ready, as on the wrong end of a pipe.
   private func rejects(isWrite: Bool) -> Bool {
     isSocket ? copy.isListening : copy.flags & O_ACCMODE == (isWrite ? O_RDONLY : O_WRONLY)
   }
