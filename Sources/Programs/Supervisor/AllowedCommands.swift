@@ -1,6 +1,8 @@
 import Synchronization
 
-/// The commands that this process may start; none at first, so that a file cannot start one by itself.
+/// The allowlist of external commands that Orrery may start.
+///
+/// It is empty at first, so that a scenario file cannot start a command by itself.
 package enum AllowedCommands {
   private static let commands: Mutex<[[String]]> = Mutex([])
 

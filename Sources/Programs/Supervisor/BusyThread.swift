@@ -2,7 +2,9 @@ import Synchronization
 
 /// The supervised thread that has lately had most of the processor, sampled in real time and only for reports.
 package struct BusyThread: Equatable, Sendable {
-  /// The busiest thread is chosen anew after this many samples, about half a second; it needs over a third of them.
+  /// How many samples are collected before the busiest thread is chosen anew, about half a second's worth.
+  ///
+  /// A thread needs over a third of the samples to be chosen.
   private static let samplesPerVote: Int = 10
   private static let board: Mutex<(samples: [BusyThread?], winner: BusyThread?)> = Mutex(([], nil))
 

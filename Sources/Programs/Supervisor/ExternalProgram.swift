@@ -8,7 +8,9 @@ package protocol ExternalProgram: AnyObject {
   /// Queues a line for stdin.
   func feed(_ line: String)
 
-  /// Lets the program do what it can at an instant, at which the node's wall clock shows `wallClock`.
+  /// Runs the program at the time `now` until it has to wait, and returns what it did.
+  ///
+  /// `wallClock` is what the node's wall clock shows at that time.
   func run(at now: RawInstant, wallClock: RawInstant) -> ProgramStep
 
   /// What the program has written to stdout since the last line break.
@@ -30,46 +32,52 @@ package struct ProgramStep: Sendable {
   package var errors: [(time: RawInstant, text: String)] = []
   /// How many bytes the program has written to stderr since the last line break.
   package var unendedLength: Int = 0
-  /// The lines that a real server has written to its file of assertions, each with its line break.
+  /// The lines that a real server has written to the Antithesis SDK's assertion file, each with its line break.
   ///
   /// A last line without a line break is unfinished, and comes again in a later step when it has grown.
   package var assertions: [String] = []
-  /// A checksum of every byte that the program and its commands wrote, unfinished lines included, and of how they
+  /// A checksum of all output of the program and its auxiliary commands, unfinished lines included, and of how they
   /// ended.
   package var checksum: UInt64 { digest.value }
   var digest: Digest = Digest()
   /// When the program has to run again even without input; nil if only input can wake it.
   package var wake: RawInstant?
-  /// Why the program is gone, if it is.
+  /// Why the program has ended or was killed; nil while it runs.
   package var failure: ProgramFailure?
   /// The names of the system calls and features that the program asked for, and that the supervisor does not simulate.
   package var refusedCalls: [String] = []
-  /// The marks that the program has just reached, at which it stands still so that a fault can strike.
+  /// The failpoints that the program has just reached, where it is paused so that a fault can be injected.
   package var failpoints: [FailpointHit] = []
   /// The runtimes, such as CPython, that have started a thread, and whether Orrery's hook preempts their threads.
   package var runtimes: [(name: String, isPreempted: Bool)] = []
-  /// The function and the thread in which the program reached the spin limit.
+  /// The function and the thread in which the program exceeded its limit of processor time, `ProgramLimits.spin`.
   package var spinningPlace: String?
-  /// A deadlock: threads of which each waits without a timeout for a lock that the next holds.
+  /// The threads of a deadlock, each of which waits without a timeout for a lock that the next one holds.
   package var lockCycle: [ThreadPlace] = []
   /// Whether the program waits on futexes that no timer, child or input can wake.
   package var isStuck: Bool = false
   /// Whether other processes of the program were still alive when its first one ended.
   package var hasSurvivors: Bool = false
-  /// What the commands beside a real server have done, each with its number; their lines are in `errors` too.
+  /// The output lines and exits of the auxiliary commands that run on a real server's node, each with its command's
+  /// number.
+  ///
+  /// The lines are in `errors` too.
   package var commandEvents: [(command: Int, event: CommandEvent)] = []
   var unmaskedLines: [String: [String]] = [:]
 
-  /// Returns a log line as the program wrote it, with its secrets, for parsing; whatever is shown of it must be masked
-  /// again.
+  /// Returns the original of a log line whose secrets were masked, for parsing.
+  ///
+  /// Whatever is shown of the result must be masked again.
   package func unmasked(_ line: String) -> String { unmaskedLines[line]?.last ?? line }
 
-  /// Returns log lines as the program wrote them; lines that differ only in a secret get their originals in order.
+  /// Returns the originals of log lines whose secrets were masked.
+  ///
+  /// Lines that differ only in a secret get their originals in order.
   package func unmasked(_ lines: [String]) -> [String] {
     var left: [String: ArraySlice<String>] = unmaskedLines.mapValues { $0[...] }
     return lines.map { left[$0]?.popFirst() ?? $0 }
   }
-  /// The lines on stdout of the commands that reply there.
+  /// The stdout lines of the auxiliary commands that answer requests there, each with its command's number.
   package var commandOutput: [(command: Int, line: String)] = []
 }
 
@@ -77,7 +85,7 @@ package struct ProgramStep: Sendable {
 package enum ProgramFailure: Error, Hashable, Sendable {
   /// The program could not be started, because a call such as `execve` failed with an errno.
   case notStarted(call: String, code: Int32)
-  /// A call of the supervisor failed while the program ran, probably for want of descriptors.
+  /// One of the supervisor's own system calls failed while the program ran, probably for lack of file descriptors.
   case lostControl(call: String, code: Int32)
   /// The program was not started, because `AllowedCommands` does not have its command.
   case notAllowed
@@ -85,10 +93,10 @@ package enum ProgramFailure: Error, Hashable, Sendable {
   case unusableImage(String)
   case exited(code: Int32)
   case killed(signal: Int32)
-  /// A thread used the processor for too long without a system call, or the program without rest.
+  /// A thread computed for too long without a system call, or the whole program did without ever waiting.
   case spins
-  /// A thread computed beyond the spin limit and could not be preempted, while a timer or another thread could have
-  /// acted.
+  /// A thread computed for longer than `ProgramLimits.spin` and could not be preempted, while a timer or another thread
+  /// could have run.
   case starvesOthers
   /// A thread waits in a system call that the supervisor does not simulate.
   case blocks(call: String)
@@ -119,7 +127,7 @@ package struct ProgramLimits: Hashable, Sendable {
 }
 
 extension ProgramFailure {
-  /// Whether the supervisor or this machine is at its limits, so that nothing is known about the program.
+  /// Whether the failure is a limitation of the supervisor or of this machine, and so says nothing about the program.
   package var isBeyondSimulation: Bool {
     switch self {
     case .notStarted(let call, _): call != "execve"
@@ -131,7 +139,7 @@ extension ProgramFailure {
     }
   }
 
-  /// The end of a process, from the status that `waitpid` gives.
+  /// Creates the failure for a process that has exited or was killed, from the status that `waitpid` gives.
   init(waitStatus status: Int32) {
     switch ChildExit(waitStatus: status) {
     case .code(let code): self = .exited(code: code)
@@ -141,7 +149,7 @@ extension ProgramFailure {
 }
 
 extension ProgramFailure: CustomStringConvertible {
-  /// What the program did, as the rest of a sentence about it.
+  /// What the program did, as a phrase that follows its name, such as `exited with code 1`.
   package var description: String {
     switch self {
     case .notStarted(let call, let code):

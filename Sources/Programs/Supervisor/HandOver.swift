@@ -1,6 +1,6 @@
 import OrreryPlatform
 
-/// Releases a supervised program, stopped, so that a debugger can attach to it.
+/// A request to detach from a supervised program and leave it stopped, so that a debugger can attach to it.
 ///
 /// A seccomp filter cannot be removed, and fails every call that it traps once the tracer is gone. So programs that may
 /// be let go start without one, and stop at every call instead; their runs are the same.
@@ -11,7 +11,7 @@ package final class HandOver {
     package let process: Int32
     let outputs: [Descriptor]
 
-    /// Waits briefly for what the program writes to stdout or stderr, and returns that; nil once it has ended.
+    /// Waits briefly for output on the program's stdout or stderr, and returns it; nil once the program has ended.
     package func output() -> [UInt8]? {
       var requests: [pollfd] = outputs.map {
         pollfd(fd: $0.number, events: Int16(POLLIN), revents: 0)

@@ -1,6 +1,6 @@
 import OrreryPlatform
 
-/// The stdin of a program, and the input that it has not taken yet.
+/// The pipe to a program's stdin, with the queued input that has not been written to it yet.
 struct InputPipe {
   /// The program's end of the pipe, which the supervisor keeps open too so that writing to a dead program raises no
   /// SIGPIPE.
@@ -18,7 +18,7 @@ struct InputPipe {
     backlog.append(UInt8(ascii: "\n"))
   }
 
-  /// Moves as much input into the pipe as fits; false if nothing did.
+  /// Writes as much queued input to the pipe as fits, and returns whether any was written.
   mutating func flush() -> Bool {
     guard !backlog.isEmpty else { return false }
     let count: Int = backlog.withUnsafeBytes { write(writing.number, $0.baseAddress, $0.count) }

@@ -1,8 +1,8 @@
-/// The revision of the simulated kernel, which capsules and results of external programs record.
+/// The version of the simulated kernel's behaviour, which is stored with results and capsules (recorded failing runs).
 ///
-/// A seed means one run only within a revision; CONTRIBUTING.md says when to raise it.
+/// A seed reproduces a run of external programs only within one revision; CONTRIBUTING.md says when to raise it.
 package enum KernelRevision {
   package static let current: Int = 3
-  /// The revision that is assumed for capsules and results which record none.
+  /// The revision that is assumed for a recorded run or a result that names none.
   package static let first: Int = 1
 }

@@ -3,9 +3,11 @@ import OrreryCapture
 import OrreryLinux
 import OrreryPlatform
 
-/// Everything that decides how a program starts.
+/// The command, environment, limits and options with which an external program is started.
 package struct Launch: Sendable {
-  /// The variables that a Maelstrom node inherits besides those of language runtimes; others differ between shells.
+  /// The environment variables that a Maelstrom node inherits, besides those of language runtimes.
+  ///
+  /// Other variables are left out because they differ between shells.
   private static let inheritedNames: [String] = ["PATH", "HOME", "USER"]
   /// The environment entries that keep Python and the JVM from writing files which the next run would find.
   static let defaults: [String] = [
@@ -17,18 +19,18 @@ package struct Launch: Sendable {
   /// The program's working directory.
   package let directory: String
   package let limits: ProgramLimits
-  /// The name of the program's node, as the call log shows it.
+  /// The name of the program's node, as the log of system calls shows it.
   package var node: String = ""
   package var instruments: Instruments = Instruments()
-  /// The secrets that the call log must mask.
+  /// The secrets that must be masked in the log of system calls.
   var secrets: Secrets = Secrets()
   var isSetup: Bool = false
   var isProcessOne: Bool = false
   /// Whether the program's stdin is `/dev/null`.
   var hasEmptyInput: Bool = false
-  /// Where the program lies in its image, if it has one.
+  /// The path of the executable in its container image; nil if the program has no image.
   var path: String?
-  /// For a real server: its environment, and whether its stdout carries replies; nil for a Maelstrom node.
+  /// A real server's environment, and whether its stdout carries replies rather than a log; nil for a Maelstrom node.
   var server: (environment: [String], replies: Bool)?
 
   /// A function that calls `work` with the sandbox for a program, given the program's arguments and environment as
@@ -65,8 +67,9 @@ package struct Launch: Sendable {
     return parts.map(MachinePath.absolute).joined(separator: ":")
   }
 
-  /// The program's environment, sorted; a real server inherits nothing here, and of two entries with one name the later
-  /// counts.
+  /// The program's environment as sorted `NAME=value` entries.
+  ///
+  /// A real server inherits none of Orrery's variables here. Of two entries with one name, the later wins.
   private var environment: [String] {
     let own: [String] =
       server.map { ["TZ=UTC"] + $0.environment }
@@ -78,9 +81,9 @@ package struct Launch: Sendable {
     return server == nil ? entries : ServerEnvironment.padded(entries)
   }
 
-  /// Starts the program in a process group, or a new one for zero, and returns its ID.
+  /// Starts the program in the process group `group`, or in a new one if that is zero, and returns its process ID.
   ///
-  /// With a seccomp filter, even an empty one, it is traced.
+  /// If `filter` is not nil, the program runs under ptrace, even if that seccomp filter is empty.
   func spawn(
     streams: [Int32], group: pid_t, filter: [UInt]?, confine: Confinement? = nil
   ) throws(ProgramFailure) -> pid_t {
@@ -105,7 +108,8 @@ package struct Launch: Sendable {
 extension Launch {
   /// Starts the program on virtual time; `seed` decides its randomness and the order of its threads.
   ///
-  /// At each system call another thread is drawn with the probability `switching`, in parts per million.
+  /// `switching` is the probability, in parts per million, that the next thread to run is chosen at random at a system
+  /// call.
   package func supervised(
     seed: UInt64, switching: UInt64
   ) throws(ProgramFailure) -> any ExternalProgram {
@@ -117,7 +121,7 @@ extension Launch {
     #endif
   }
 
-  /// Starts the program as an ordinary process, whose `run` waits for real time by a clock.
+  /// Starts the program as an ordinary, untraced process, whose `run` sleeps until `clock` has reached the given time.
   package func unsupervised(by clock: RealTimeClock) throws(ProgramFailure) -> any ExternalProgram {
     guard AllowedCommands.all.contains(command) else { throw .notAllowed }
     return try RealTimeProgram(self, clock: clock)

@@ -1,8 +1,10 @@
 import Synchronization
 
-/// The latest results of a costly, deterministic function, which this process keeps for all of its runs.
+/// A bounded cache for the results of a costly, deterministic function, shared by all simulation runs in this process.
 package final class ProcessCache<Key: Equatable & Sendable, Value: Sendable>: Sendable {
-  /// How many results are kept; without a bound, shrinking would fill the memory with ever new clusters.
+  /// How many results are kept.
+  ///
+  /// Without a bound, minimizing a failing scenario would fill the memory, since it tries ever new clusters.
   private static var capacity: Int { 32 }
 
   private let entries: Mutex<[(key: Key, value: Value)]> = Mutex([])

@@ -2,7 +2,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Keeps the calling thread, and the programs that it starts, on one processor while it lives.
+/// Pins the calling thread, and the programs that it starts, to one processor for the lifetime of this object.
 ///
 /// Only one of them runs at a time, and waking a thread on another processor costs several times as much.
 package final class ProcessorPin {

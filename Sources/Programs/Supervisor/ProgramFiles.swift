@@ -5,15 +5,15 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// The fingerprints of the programs and files that a scenario names, each under the word that names it.
+/// The checksums of the programs and files that a scenario names, each listed under the name that the scenario uses.
 ///
-/// They are of the contents alone, so they are equal wherever the files lie. Libraries are not covered.
+/// They cover only the contents, so they are equal wherever the files lie. Libraries are not covered.
 package struct ProgramFiles {
   /// The fingerprints computed so far, by path, so that a process reads each file only once.
   private static let known: Mutex<[String: Digest]> = Mutex([:])
 
   package private(set) var fingerprints: [(name: String, text: String)] = []
-  /// The scenario's folder if the programs are real servers.
+  /// The scenario's folder, in which relative paths start; nil unless the programs are real servers.
   private let folder: String?
 
   package init(commands: [[String]], files: [String], serversIn folder: String?) {

@@ -1,6 +1,6 @@
 import OrreryPlatform
 
-/// Holds a simulation back so that its time does not pass faster than real time.
+/// A clock that slows a simulation down so that its time does not pass faster than real time.
 package final class RealTimeClock {
   private let origin: ContinuousClock.Instant = .now
   fileprivate var programs: [RealTimeProgram] = []
@@ -8,8 +8,9 @@ package final class RealTimeClock {
   /// Starts the clock at zero.
   package init() {}
 
-  /// Sleeps until real time reaches an instant; a program whose `run` is overdue belongs to a paused node, and gets
-  /// SIGSTOP.
+  /// Sleeps until real time reaches the simulation's time `now`.
+  ///
+  /// A program whose `run` is overdue belongs to a paused node, and gets SIGSTOP.
   fileprivate func wait(until now: RawInstant) {
     for program in programs where program.due < now { program.suspend() }
     let (seconds, attoseconds) = (origin + .nanoseconds(now) - .now).components
@@ -20,7 +21,7 @@ package final class RealTimeClock {
   }
 }
 
-/// An ordinary process, whose pipes are polled: the fallback where supervision is impossible.
+/// A program that runs as an ordinary process with polled pipes, as the fallback where ptrace cannot be used.
 final class RealTimeProgram: ExternalProgram {
   /// A shell script that kills the program's process group when the script's stdin ends, which happens however Orrery
   /// dies.
@@ -35,7 +36,7 @@ final class RealTimeProgram: ExternalProgram {
   private let limits: ProgramLimits
   private var streams: Streams
   private let lifeline: Descriptor
-  /// The ID of the guard shell, which leads the process group; zero once all are dead.
+  /// The process ID of the shell that runs `guardScript` and leads the process group; zero once the group was killed.
   private var group: pid_t
   private var identifier: pid_t = 0
   private var lastActivity: RawInstant?
@@ -88,7 +89,9 @@ final class RealTimeProgram: ExternalProgram {
     return step
   }
 
-  /// Reads all output; the exit is looked for first, so that no last words are missed.
+  /// Reads all pending output, and throws if the program has ended or exceeded a limit.
+  ///
+  /// It checks for the exit before it reads, so that the program's last output is not missed.
   private func collect(at now: RawInstant) throws(ProgramFailure) {
     var status: Int32 = 0
     let hasEnded = waitpid(identifier, &status, WNOHANG) == identifier

@@ -22,7 +22,9 @@ struct Remedy {
     return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
   }
 
-  /// Says, as a clause, what to change about the machine so that a call no longer fails with an errno.
+  /// Returns advice on what to change about the machine so that `call` stops failing with the errno `code`.
+  ///
+  /// The text is a clause, for use within an error message.
   func text(for call: String, code: Int32) -> String {
     if isEmulated || call == "ptrace" && code == ENOSYS {
       return

@@ -1,31 +1,39 @@
-/// What a command hands down to its runs of external programs, besides the scenario and the seed.
+/// The observers and options that an `orrery` command passes to its runs of external programs, besides scenario and
+/// seed.
 ///
-/// None of it changes a run, except a choice of stalls, or a person in a debugger. One run uses it at a time.
+/// None of them changes a run, except `Instruments.stalls`, or a person in a debugger. One run uses the context at a
+/// time.
 package struct RunContext: @unchecked Sendable {
-  /// Keeps the logs, files and traffic of one run of real servers; nil if they are not wanted.
+  /// The recorder of the logs, files and traffic of one run of real servers; nil if they are not wanted.
   package var recording: ServerRecording?
   package var feed: ClusterFeed?
   package var instruments: Instruments = Instruments()
-  /// Supplies the recorded host calls that the run replays, as for a snapshot; nil if the run has hosts of its own.
+  /// The source of recorded calls to the nodes' simulated machines, which the run replays, for example up to a
+  /// snapshot.
+  ///
+  /// It is nil if the run starts machines of its own.
   var keeper: (any TapeKeeper)?
 
   package init() {}
 
-  /// Lets all replays of one seed share their programs, which then run only once, however often `study` goes back in
-  /// time.
+  /// Makes all replays of one seed share one execution of the external programs.
+  ///
+  /// The programs then run only once, however often the debugger `orrery study` goes back in time.
   package mutating func sharePrograms() { keeper = SharedRun() }
 }
 
-/// The optional observers of a run, such as the call log and a debugger, which reach each supervised program.
+/// The optional observers of a run, such as the log of system calls and a debugger, which every supervised program
+/// gets.
 ///
-/// Hosts keep this value, so it must not refer to hosts.
+/// Each node's `Host` keeps this value, so it must not refer to a host.
 package struct Instruments: @unchecked Sendable {
   package var callLog: CallLog?
   package var console: TestConsole?
   package var handOver: HandOver?
   package var debugger: Debugger?
   package var coverage: CoverageLog?
-  /// For a rerun: the only thread stalls that it is to have, as their lengths by their keys; nil to draw them from the
-  /// seed.
+  /// The exact delays to inject into threads in a rerun, as lengths by the keys that `NodeStalls` gives the delays.
+  ///
+  /// If it is nil, the delays are chosen from the seed.
   package var stalls: [UInt64: RawDuration]?
 }

@@ -8,20 +8,22 @@ extension Descriptor {
   }
 }
 
-/// The three pipes of a program, the input that it has not taken yet, and its output split into lines.
+/// A program's stdin, stdout and stderr, with its queued input and its output split into lines.
 struct Streams {
   static let firstCommand: Int = 3
 
   private var input: InputPipe
   /// The supervisor's ends of the pipes for stdout and stderr.
   let outputs: [Descriptor]
-  /// The program's ends of the pipes for stdout and stderr, which are kept only until it has started.
+  /// The program's ends of the pipes for stdout and stderr, which are kept only until the program has started.
   private var theirs: [Descriptor]
-  /// The supervisor's ends of the outputs of commands beside the program, whose streams are numbered from
-  /// `firstCommand`.
+  /// The supervisor's ends of the output pipes of auxiliary commands, which run on the program's node.
+  ///
+  /// Their streams are numbered from `firstCommand`.
   private var commandOutputs: [Descriptor] = []
-  /// The stdin pipes of the commands that take requests, by their numbers; the stdout of each is the stream with the
-  /// next number.
+  /// The stdin pipes of the auxiliary commands that take requests, by command number.
+  ///
+  /// The stdout of command N is stream N + 1.
   private var commandInputs: SortedMap<Int, InputPipe> = SortedMap()
   private var partialLines: [[UInt8]] = [[], [], []]
   private let limit: Int
@@ -30,7 +32,7 @@ struct Streams {
   /// How many bytes the program has written in all.
   private(set) var total: Int = 0
   private var hasNewAssertions: Bool = false
-  /// The step that collects the program's output and events until `takeStep` hands it out.
+  /// The output and events that the program has produced since the last call of `takeStep`.
   var step: ProgramStep = ProgramStep()
   /// Whether stdout is dropped: what a program sends after a limit was exceeded depends on real time.
   var isMuted: Bool = false
@@ -62,7 +64,7 @@ struct Streams {
       confine: confine)
   }
 
-  /// Takes the output of a command as a further stream of the log; returns its number.
+  /// Adds an auxiliary command's output pipe as a further stream of the log, and returns the stream's number.
   mutating func addCommand(writingTo output: Descriptor) -> Int {
     _ = fcntl(output.number, F_SETFL, O_NONBLOCK)
     commandOutputs.append(output)
@@ -84,7 +86,7 @@ struct Streams {
 
   mutating func feed(_ line: String, toCommand number: Int) { commandInputs[number]?.feed(line) }
 
-  /// Moves as much input into the pipes as fits; false if nothing did.
+  /// Writes as much queued input to the stdin pipes as fits, and returns whether any was written.
   mutating func flushInput() -> Bool {
     var hasMoved: Bool = input.flush()
     for number in commandInputs.keys where commandInputs[number]?.flush() == true {
@@ -93,7 +95,9 @@ struct Streams {
     return hasMoved
   }
 
-  /// Takes what the program wrote to stdout (0), stderr (1) or its assertions (2); throws if that exceeds the limit.
+  /// Records bytes written to stdout (0), stderr (1), the assertion file (2) or a command's stream.
+  ///
+  /// It throws if they exceed the output limit.
   mutating func add(_ bytes: ArraySlice<UInt8>, to stream: Int, at time: RawInstant)
     throws(ProgramFailure)
   {
@@ -158,7 +162,9 @@ struct Streams {
 }
 
 extension ProgramFailure {
-  /// A number for how the program ended, without the text of a signal or an errno, which depends on the C library.
+  /// A number that encodes how the program ended, for checksums.
+  ///
+  /// It avoids the text of a signal or an errno, which depends on the C library.
   fileprivate var fingerprint: UInt64 {
     switch self {
     case .exited(let code): UInt64(code) << 8

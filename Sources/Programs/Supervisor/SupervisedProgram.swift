@@ -2,12 +2,12 @@
 import Determinism
 import OrreryPlatform
 
-/// A program under ptrace and seccomp: one thread runs at a time, from one trapped call to the next.
+/// A program under ptrace and seccomp, of which one thread runs at a time, from one trapped system call to the next.
 ///
-/// A call that would wait is held at its seccomp stop, so the program is quiescent exactly when no thread
-/// is runnable. Time passes only by the cost of calls and between two calls of `run`.
+/// A thread whose call would block is kept at its seccomp stop, so the program is quiescent exactly when no thread is
+/// runnable. Virtual time passes only by the cost charged for system calls, and between two calls of `run`.
 final class SupervisedProgram: ExternalProgram {
-  /// How long a program stands still at a mark; a fault that is aimed there strikes within a few nanoseconds.
+  /// How long a program pauses at a failpoint; a fault that is aimed there is injected within a few nanoseconds.
   private static let failpointTime: Nanoseconds = Nanoseconds(10)
 
   let kernel: SimulatedKernel
@@ -69,8 +69,9 @@ final class SupervisedProgram: ExternalProgram {
     return step
   }
 
-  /// Runs threads until none can run or the program is too far ahead of the simulation; returns when it has to run
-  /// next, if ever.
+  /// Runs threads until none is runnable or the program's clock is too far ahead of the simulation's.
+  ///
+  /// Returns when the program has to run next, or nil if it has no such deadline.
   private func runThreads() -> ProgramInstant? {
     let (clock, scheduler) = (kernel.clock, kernel.scheduler)
     while kernel.failure == nil {
@@ -95,7 +96,7 @@ final class SupervisedProgram: ExternalProgram {
     return nil
   }
 
-  /// Goes on with another real process group, that of the forks which a snapshot has restored.
+  /// Switches supervision to another real process group, that of the processes which were forked from a snapshot.
   func move(toGroup group: pid_t) {
     kernel.table.group = group
     watchdog.move(toGroup: group)

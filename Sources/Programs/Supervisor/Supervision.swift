@@ -2,11 +2,11 @@ import CSupervisor
 import OrreryLinux
 import OrreryPlatform
 
-/// Whether programs can run on virtual time on this machine.
+/// The check of whether this machine can run programs under ptrace, on virtual time.
 package enum Supervision {
-  /// Why programs cannot be supervised on this machine, as a clause; nil if they can.
+  /// Why programs cannot be supervised on this machine, as a clause for an error message; nil if they can.
   ///
-  /// Found once, by supervising a shell that exits at once.
+  /// It is determined once, by supervising a shell that exits immediately.
   package static let obstacle: String? = {
     #if os(Linux)
     if orrery_can_supervise != 0 { return Architecture.obstacle ?? obstacleToShell() }

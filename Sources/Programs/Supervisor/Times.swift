@@ -5,7 +5,7 @@ import Determinism
 /// Times have this form where they cross into other modules or into the structs of Linux.
 package typealias RawInstant = Int64
 
-/// A length of time as a plain count of nanoseconds, in the places where a point in time is a `RawInstant`.
+/// A length of time as a plain count of nanoseconds, the counterpart of `RawInstant`.
 package typealias RawDuration = Int64
 
 /// A point in the virtual time of a supervised program, in which its clock, timers and deadlines count.

@@ -2,9 +2,10 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// A temporary directory with one subdirectory for each node of a run; removed with its owner.
+/// A temporary directory with one subdirectory for each node of a run, which is removed when this object is released.
 ///
-/// Its owner holds a lock on it, so that those of killed processes can be told apart and removed later.
+/// The creating process holds a lock on it, so that directories left by killed processes can be recognized and removed
+/// later.
 package final class WorkingDirectories {
   private static let prefix: String = "orrery-nodes-"
   private static var parent: String {
@@ -21,7 +22,9 @@ package final class WorkingDirectories {
   /// The process that created the directory; only that one removes it, and not a fork.
   private let owner: pid_t = getpid()
 
-  /// Creates the directory; all have names of one length, which keeps the memory layout of programs alike.
+  /// Creates the directory.
+  ///
+  /// Its name always has the same length, which keeps the memory layout of programs the same in every run.
   package init() throws(ProgramFailure) {
     precondition(Self.isSwept)
     while true {
@@ -54,7 +57,7 @@ package final class WorkingDirectories {
     return "\(root)/\(node)"
   }
 
-  /// Removes the directories of runs that were given up, here or in a killed process; call before exit.
+  /// Removes this process's remaining directories, and those that killed processes have left; call it before exit.
   package static func removeAll() {
     for path in own.withLock({ $0 }) { FileTree.remove(path) }
     removeAbandoned()
