@@ -5,7 +5,8 @@ import OrreryPlatform
 /// Makes CPython or a JVM load Orrery's preemption hook, by adding a variable or an argument to its stack right after
 /// exec.
 ///
-/// A node's environment would not do: scripts overwrite it, and it also reaches JVMs that an agent would stop.
+/// Setting it in the node's environment would not work: scripts overwrite that, and it also reaches JVMs that would not
+/// start with an agent.
 struct RuntimeHook {
   /// The environment entry that tells the supervisor to give a process no hook.
   static let refusal: String = "ORRERY_HOOKS=0"

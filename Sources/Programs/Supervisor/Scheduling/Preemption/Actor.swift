@@ -46,8 +46,9 @@ struct Actor {
       } ?? thread.number)
   }
 
-  /// Asks the goroutine, if this is one, to yield, as Go's monitor thread does; the runtime decides whether this is a
-  /// safe point.
+  /// Asks the actor's goroutine, if it has one, to yield, as Go's monitor thread does.
+  ///
+  /// Go's runtime decides whether the goroutine is at a safe point.
   func yield(in kernel: SimulatedKernel) {
     guard let goroutine else { return }
     thread.write(UInt8(1), to: Pointer(goroutine.flag))

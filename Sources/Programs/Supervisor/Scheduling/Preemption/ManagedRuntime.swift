@@ -32,12 +32,12 @@ extension TracedProcess {
 /// A hook reports that a thread has reached a preemption site by calling `access` on `/orrery/site/FUNCTION|FILE|LINE`.
 extension SimulatedKernel {
   private static let siteFolder: [UInt8] = Array("/orrery/site/".utf8)
-  /// The call that libc makes for `access`, and which of its arguments is the path.
+  /// The system call that libc makes for `access`, and which of its arguments is the path.
   private static let access: (name: String, path: Int) =
     CallNumbers.hasOldCalls ? ("access", 0) : ("faccessat", 1)
 
-  /// Handles a thread's trapped call if it is a runtime hook's report of a site; returns true if the thread is stalled
-  /// there.
+  /// Handles a trapped system call by which a CPython or JVM hook reports a preemption site; returns true if the thread
+  /// is delayed there.
   func stallsAtHook(_ thread: TracedThread) -> Bool {
     guard let stalls, host?.plan.breakpoints.preempts == true,
       thread.call?.row.name == Self.access.name,
@@ -61,7 +61,8 @@ extension SimulatedKernel {
     return true
   }
 
-  /// Records in the program's step that a managed runtime has started a thread, or that its hook preempts threads.
+  /// Records in the current `ProgramStep` that a runtime such as CPython has started a thread, or (`isPreempted`) that
+  /// Orrery's hook in it can preempt threads.
   func noteRuntime(of thread: TracedThread, isPreempted: Bool) {
     guard breakpoints?.preempts == true, thread.process.traits.command == nil,
       let runtime = thread.process.runtime

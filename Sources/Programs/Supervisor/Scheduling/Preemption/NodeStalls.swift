@@ -7,22 +7,25 @@ import OrreryPlatform
 /// Decides and records the stalls of one node, which are delays of single threads that provoke races; it outlasts
 /// crashes.
 ///
-/// A stall is keyed by its site, its thread and that thread's count of hits there, so that a rerun can keep some stalls
-/// and omit the others.
+/// A stall is keyed by its site in the code, its thread and that thread's count of arrivals there, so that a rerun can
+/// keep some stalls and omit the others.
 final class NodeStalls {
-  /// The most stalls that the capture of a run keeps, which bounds its memory.
+  /// The most stalls that are recorded for one run, which bounds the memory of the recording.
   private static let mostRecorded: Int = 100_000
-  /// A starved thread is released once the others have taken this many turns, since they then probably poll for it.
+  /// The number of time slices of other threads after which a starved thread is released, since they then probably poll
+  /// for it.
   private static let mostTurnsOfOthers: Int = 2_000
-  /// The most functions that are recorded as having run during one stall; a story names only the first few.
+  /// The most functions that are recorded as run by other threads during one stall; a failure's report names only the
+  /// first few.
   private static let mostRivals: Int = 4
-  /// Keys that stand in for a site, to count and draw the stalls at a thread's birth, turns and restart.
+  /// The keys used in place of a `Site`'s key for stalls at a thread's creation, before its time slices, and at a
+  /// server's restart.
   private static let (birthKey, turnKey, restartKey): (UInt64, UInt64, UInt64) = (0, 1, 2)
 
   var search: SiteSearch
   private var policy: StallPolicy
   private var slowness: Slowness?
-  /// The thread that was last stalled before its turn, and how many turns other threads have taken since.
+  /// The thread that was last delayed before a time slice, and how many slices other threads have had since.
   private var starved: (thread: pid_t, turns: Int)?
   private var draw: Draw
   private let node: Int
@@ -50,7 +53,8 @@ final class NodeStalls {
 
   /// Returns how long a thread or goroutine is stalled at a site that it has reached, or nil if it passes.
   ///
-  /// `isManaged` says that its runtime has threads of its own, which reach no sites.
+  /// `isManaged` says that the actor is a goroutine or a thread of Python or Java, whose runtime also has threads of
+  /// its own, which reach no sites.
   func stall(of actor: Actor, at site: Site, isManaged: Bool, in kernel: SimulatedKernel)
     -> Nanoseconds?
   {
@@ -82,7 +86,7 @@ final class NodeStalls {
     thread.stall(until: kernel.clock.now + Slowness.headStart)
   }
 
-  /// Stalls a restarted server before its first turn in some seeds, and returns whether it did.
+  /// Stalls a restarted server before its first instruction in some seeds, and returns whether it did.
   ///
   /// Loading takes no virtual time, so no fault could otherwise end a server before it has begun its recovery.
   private func holdsRestart(of thread: TracedThread, in kernel: SimulatedKernel) -> Bool {
@@ -99,7 +103,8 @@ final class NodeStalls {
     return true
   }
 
-  /// Decides whether a thread is stalled before its turn; returns true if it has to wait instead of running.
+  /// Decides whether a thread that the scheduler has picked is delayed first; returns true if it has to wait instead of
+  /// running.
   func holds(_ thread: TracedThread, in kernel: SimulatedKernel) -> Bool {
     guard exchange(&kernel.hasHadTurn, with: true) else {
       return holdsRestart(of: thread, in: kernel)
@@ -123,7 +128,7 @@ final class NodeStalls {
 
   /// Decides whether a thread is stalled right after its futex call has woken another; returns true if so.
   ///
-  /// A thread that has just woken another may have no further turn before that one needs its work.
+  /// This is needed because the waking thread may not be scheduled again before the woken one needs its work.
   func holds(_ thread: TracedThread, after treatment: Treatment, in kernel: SimulatedKernel) -> Bool
   {
     guard slowness != nil, case .answer(let woken) = treatment, woken > 0,
@@ -134,7 +139,7 @@ final class NodeStalls {
     return holds(thread, in: kernel)
   }
 
-  /// Ends the stall of a starved thread early if the other threads keep taking turns.
+  /// Ends the stall of a starved thread early if the other threads keep being scheduled.
   ///
   /// If they poll for it, a stall of seconds would cost millions of calls.
   private func releaseIfPolled(in kernel: SimulatedKernel) {

@@ -3,34 +3,47 @@ import Determinism
 
 /// Tracks which functions of a node have run, and rations the breakpoint hits that preemption may spend in them.
 ///
-/// A hit costs about as much as two system calls. So a node has a credit of hits, which its system calls renew.
+/// A hit costs about as much as two system calls. So a node has a credit of hits, which its system calls renew. Each
+/// site (a place where a thread can be delayed) also has a budget: the number of hits for which it keeps its
+/// breakpoint.
 struct SiteSearch {
-  /// The hits that a node can afford at its start, which cover a short test at the price of about 4,000 system calls.
+  /// The number of breakpoint hits that a node may spend from its start, which covers a short test at the price of
+  /// about 4,000 system calls.
   private static let firstCredit: Int = 2_000
-  /// A node earns one more hit in this many turns, so hits slow a long run down by about an eighth.
+  /// The number of thread time slices that earn a node one more breakpoint hit, so hits slow a long run by about an
+  /// eighth.
   private static let turnsPerHit: Int = 16
-  /// The locks of libraries are armed again each time this many hits have been earned; they are hit very often.
+  /// The number of earned hits after which the lock functions of libraries, which are hit very often, get their
+  /// breakpoints again.
   private static let hitsPerLibraryRound: Int = 16
-  /// The least number of hits for which a lock or an exit is watched once it is armed.
+  /// The least number of hits for which a lock or a call of `exit` keeps its breakpoint.
   private static let lockBudget: Int = 16
-  /// The least number of hits for which any other site is watched; there are far more of those than locks.
+  /// The least number of hits for which a site other than a lock or an exit keeps its breakpoint.
+  ///
+  /// There are far more such sites than locks.
   private static let plainBudget: Int = 8
-  /// How many sizes of budget there are, each twice the last, so that sites do not all go dark together.
+  /// The number of different hit limits that a site can draw, each twice the last, so that sites do not all lose their
+  /// breakpoints together.
   private static let budgetSizes: UInt64 = 4
-  /// Without credit, a hit cuts its site's budget to this at most, and then divides it by `budgetDivisorInDebt`.
+  /// The cap on a site's remaining hits once the node has spent its `credit`, applied at each hit before the division
+  /// by `budgetDivisorInDebt`.
   private static let largestBudgetInDebt: Int = 64
-  /// With this divisor, a site loses its breakpoint within three hits after the credit has run out.
+  /// The number by which each hit divides a site's remaining hits once the node has spent its `credit`.
+  ///
+  /// With this value, the site loses its breakpoint within three hits.
   private static let budgetDivisorInDebt: Int = 8
-  /// `depth` is at most 4 to the power of this.
+  /// The largest exponent of `depth`, which is a power of 4.
   private static let deepestLevel: Int = 8
-  /// Up to this many sites other than locks are all watched; with more, each is watched with a chance of this number in
-  /// their count.
+  /// The number of sites other than locks up to which all get breakpoints.
+  ///
+  /// With more, each gets one with a chance of this number in their count.
   private static let fewSites: UInt64 = 500
 
   private var draw: Draw
   private(set) var credit: Int = 0
-  /// The factor by which this seed multiplies the credit and the budgets; rare seeds have a large one, so that late
-  /// hits are reachable too.
+  /// The factor by which this seed multiplies the breakpoint hits allowed to the node and to each site.
+  ///
+  /// Rare seeds have a large factor, so that a site's late hits are reachable too.
   private var depth: Int = 1
   /// The offsets of the functions that have run on the node, for each file.
   private var reached: [ObjectIdentifier: (known: Set<Int>, inOrder: [Int])] = [:]
@@ -63,7 +76,8 @@ struct SiteSearch {
     return true
   }
 
-  /// Returns the offsets of up to `count` random functions that have run, or none if the credit of hits is spent.
+  /// Returns the offsets of up to `count` random functions that have run, or none if the node may spend no more
+  /// breakpoint hits.
   mutating func sample(_ count: Int, of table: SiteTable) -> [Int] {
     guard credit > 0, let all = reached[ObjectIdentifier(table)]?.inOrder else { return [] }
     return all.count <= count
@@ -72,7 +86,7 @@ struct SiteSearch {
 
   /// Draws for how many hits a site keeps its breakpoint; that is zero for most memory accesses of a large program.
   ///
-  /// The first budget is keyed by the site alone, so that it stays when a rerun omits stalls.
+  /// A site's first draw (`isFirst`) is keyed by the site alone, so that it stays the same when a rerun omits stalls.
   mutating func budget(of site: Site, isFirst: Bool) -> Int {
     let siteDraw: Draw = isFirst ? draw.purpose(site.key) : nextDraw()
     let isLock: Bool = site.kind == .synchronization || site.kind == .exit
@@ -81,9 +95,10 @@ struct SiteSearch {
     return depth * (least << siteDraw.purpose(1).below(Self.budgetSizes))
   }
 
-  /// Takes one breakpoint hit off the node's credit, and returns how many more hits the site is watched for.
+  /// Takes one breakpoint hit off the node's `credit`, and returns for how many more hits the site keeps its
+  /// breakpoint.
   ///
-  /// Without credit, a site's budget runs out within a few hits.
+  /// `budget` is that number before this hit. Without credit, it runs out within a few hits.
   mutating func pay(from budget: Int) -> Int {
     credit = max(credit - 1, -Self.firstCredit)
     return credit > 0
@@ -92,7 +107,7 @@ struct SiteSearch {
 
   var isTurnOfLibraries: Bool { turns.isMultiple(of: Self.hitsPerLibraryRound * Self.turnsPerHit) }
 
-  /// Counts a turn of a thread, and returns true if that has earned the node a breakpoint hit which it can spend.
+  /// Counts a thread's time slice, and returns true if that has earned the node a breakpoint hit which it can spend.
   mutating func noteTurn() -> Bool {
     turns += 1
     guard turns.isMultiple(of: Self.turnsPerHit) else { return false }

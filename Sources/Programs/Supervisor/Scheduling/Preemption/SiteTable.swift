@@ -28,13 +28,14 @@ final class SiteTable: Sendable {
   /// A site with the instruction that gets its breakpoint.
   typealias Placed = (site: Site, code: CodeFunction)
 
-  /// Parts of the names of functions that synchronize.
+  /// The substrings by which a function's name marks it as a lock or another synchronization operation.
   private static let synchronizationWords: [String] = [
     "mutex", "lock", "cond_", "condition_variable", "condvar", "sem_", "barrier_wait", "atomic",
     "once", "sync.", "__aarch64_",
     "runtime.chan", "runtime.select", "runtime.closechan", "runtime.newproc",
   ]
-  /// The C library's locking functions, whose entries are sites in a library whose code is not searched for any.
+  /// The C library's synchronization functions and `exit`, whose entries serve as preemption sites in a library whose
+  /// code is not searched for sites.
   private static let primitives: Set<String> = [
     "pthread_mutex_lock", "pthread_rwlock_rdlock", "pthread_rwlock_wrlock", "pthread_cond_wait",
     "pthread_cond_timedwait", "pthread_cond_signal", "pthread_cond_broadcast", "sem_wait",
@@ -99,7 +100,7 @@ final class SiteTable: Sendable {
   /// Returns the function that begins at an offset, or nil if it is part of a runtime or a sanitizer and so gets no
   /// sites.
   ///
-  /// Templates of a standard library stay, since the program's closures are inlined there.
+  /// Templates of a standard library do get sites, since the program's closures are inlined there.
   private static func entry(at offset: Int, of table: FunctionTable, in code: CodeFile)
     -> CodeFunction?
   {

@@ -2,11 +2,12 @@
 import Determinism
 import OrreryLinux
 
-/// Keeps breakpoints at the preemption sites of the functions that a program runs, and holds the threads that are
-/// stalled there.
+/// Keeps breakpoints at the preemption sites of the functions that a program runs, and makes threads wait there when
+/// `NodeStalls` delays them.
 ///
-/// Once a process has a rival thread, every function gets a breakpoint for its first entry, which arms its sites. A
-/// held thread stands before its breakpoint, and so hits that again when it goes on.
+/// Once the program has a second thread, every function gets a breakpoint for its first entry, which sets the
+/// breakpoints at its sites. A delayed (held) thread stands before its breakpoint, and so hits that again when it goes
+/// on.
 final class SiteWatch {
   enum Verdict {
     case passes(keepsBreakpoint: Bool)
@@ -19,20 +20,24 @@ final class SiteWatch {
     let span: Range<ProgramInstant>
   }
 
-  /// The most goroutines that are held at once; each hits its breakpoint again whenever another does, so more would be
-  /// slow.
+  /// The most goroutines that are delayed at breakpoints at once.
+  ///
+  /// Each hits its breakpoint again whenever another does, so more would be slow.
   private static let mostGoroutinesHeld: Int = 8
-  /// The shortest time for which the thread of a held goroutine sleeps; each waking costs a hit.
+  /// The shortest sleep of a thread whose goroutine is delayed at a breakpoint; each waking costs a breakpoint hit.
   private static let leastSlice: Nanoseconds = .microseconds(20)
-  /// The thread of a held goroutine sleeps this long at first, and later for half of the time since the hold began.
+  /// How long a thread whose goroutine is delayed at a breakpoint sleeps at first; later it sleeps for half of the time
+  /// since the delay began.
   ///
   /// Its other goroutines cannot run meanwhile, so longer sleeps would save hits but delay those too.
   private static let firstSlice: Nanoseconds = .milliseconds(1)
-  /// A hold that nobody has come back to for this long after its end is forgotten, since its process may have ended.
+  /// How long after its end a delay is forgotten if its thread or goroutine has not come back, since the process may
+  /// have ended.
   private static let holdExpiry: Nanoseconds = .seconds(1)
-  /// How many functions have their sites armed again when a thread has been born, which may race with any of them.
+  /// How many functions get the breakpoints at their sites back when a thread is created, since it may race with any of
+  /// them.
   private static let functionsPerBirth: Int = 32
-  /// A breakpoint at which a goroutine is held stays for at most this many hits beyond its budget.
+  /// The most hits beyond its limit for which a breakpoint stays because a goroutine is still delayed at it.
   private static let mostOverdraft: Int = 32
 
   private unowned let kernel: SimulatedKernel
@@ -95,7 +100,7 @@ final class SiteWatch {
   }
 
   /// Handles a thread's hit of the breakpoint at an offset in one of its loaded files, and says whether the thread is
-  /// held there.
+  /// delayed there.
   func hit(at offset: Int, inFile index: Int, by thread: TracedThread) -> Verdict {
     let process: TracedProcess = thread.process
     guard process.code[index].isWatched, let table = process.code[index].sites else {
@@ -130,7 +135,8 @@ final class SiteWatch {
     return .passes(keepsBreakpoint: false)
   }
 
-  /// Returns the site that a hit counts for: for a lock in a library, a separate one for each caller.
+  /// Returns the preemption site that a breakpoint hit counts for; a library's lock function has a separate site for
+  /// each caller.
   ///
   /// It is nil if the calling instruction is a site itself.
   private func called(_ site: Site, of table: SiteTable, by thread: TracedThread) -> Site? {
@@ -168,9 +174,10 @@ final class SiteWatch {
     return actor.isGoroutine ? .goesOn : .isPreempted
   }
 
-  /// Returns how long the thread of a held goroutine sleeps before the goroutine is asked to yield again.
+  /// Returns how long the thread of a goroutine that is delayed at a breakpoint sleeps before the goroutine is asked to
+  /// yield again.
   ///
-  /// A held goroutine returns to its breakpoint whenever no other can run, so time has to pass for its thread.
+  /// A delayed goroutine returns to its breakpoint whenever no other can run, so time has to pass for its thread.
   private func slice(of hold: Hold, at now: ProgramInstant) -> Nanoseconds {
     assert(now < hold.span.upperBound, "the hold is not over")
     let wanted: Nanoseconds = min(

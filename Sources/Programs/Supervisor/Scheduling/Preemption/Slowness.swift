@@ -3,58 +3,64 @@ import Determinism
 
 /// Starves one thread or process of a test program at a time, as a loaded machine does.
 ///
-/// This finds tests that sleep for a fixed time and assume that another thread has finished by then. The victim waits
-/// before each of several turns, since its first may hold a lock that the others need, such as Python's GIL.
+/// This finds tests that sleep for a fixed time and assume that another thread has finished by then. The starved thread
+/// (the victim) waits before each of several time slices (turns), since in its first it may hold a lock that the others
+/// need, such as Python's GIL.
 ///
 /// Victims are chosen with a chance that falls as 1 / n, because the length of the run is not known beforehand: a
 /// short test probably gets one, and a long one only a few more. A change of any number changes what a seed does.
 struct Slowness {
-  /// How long a new victim is held at its birth, so that its parent first gets to whatever it does next.
+  /// How long a new thread that is chosen for starving waits at its start, so that its parent first gets to whatever it
+  /// does next.
   static let headStart: Nanoseconds = .microseconds(100)
   /// One seed in this many starves anything; the others test the program at its usual speed.
   private static let seedOneIn: UInt64 = 4
-  /// Once a node's stalls before turns add up to this, it gets no more; its stalls at sites have the same budget.
+  /// The total delay after which a node's threads are starved no more.
   ///
-  /// A larger budget would outlast longer sleeps, but would also make more sound timeouts expire.
+  /// Delays before time slices and delays at preemption sites each have a total of this size.
+  ///
+  /// A larger total would outlast longer sleeps, but would also make more sound timeouts expire.
   private static let budget: Nanoseconds = .seconds(4)
-  /// A victim is released after this many turns, so that another thread can become one.
+  /// The number of time slices after which a starved thread is released, so that another can be starved.
   private static let mostTurns: Int = 24
-  /// The shortest wait of a victim before each turn.
+  /// The shortest wait of a starved thread before each of its time slices.
   private static let shortestSlice: Nanoseconds = .milliseconds(16)
-  /// How many lengths of that wait there are, each twice the last, so the longest is 2 s.
+  /// The number of possible lengths of a starved thread's wait; each is twice the last, so the longest is 2 s.
   private static let sliceLengths: UInt64 = 8
-  /// The nth thread to start is picked with a chance of this number in n + 2 by an eager seed, and of 1 by another.
+  /// The weight w with which the nth thread to start is starved if `isEager` is set: the chance is w in n + 2.
   ///
-  /// So an eager seed picks the first thread for certain.
+  /// So such a seed starves the first thread for certain. Other seeds use a weight of 1.
   private static let eagerWeight: UInt64 = 3
-  /// Unless the seed is eager, turn n picks its thread with a chance of 1 in `turnRarity * (n + turnOffset)`.
+  /// The factor that makes it rare for starving to begin at a time slice instead of at a thread's start.
   ///
-  /// That is about one victim in the first 150,000 turns, and one in seven runs has one in its first 100.
+  /// Unless `isEager` is set, the node's nth time slice picks its thread with a chance of 1 in
+  /// `turnRarity * (n + turnOffset)`. That is about one starved thread in the first 150,000 slices, and one in seven
+  /// runs has one in its first 100.
   private static let turnRarity: UInt64 = 8
-  /// The number of turns after which the chance of a turn to pick a victim has halved.
+  /// The number of time slices after which the chance that a slice begins the starving of its thread has halved.
   private static let turnOffset: UInt64 = 50
 
-  /// Whether this seed makes the first thread that starts a victim for certain, and picks none at later turns.
+  /// Whether this seed starves the first thread that starts for certain, and picks threads only when they start.
   private let isEager: Bool
   private weak var victim: TracedThread?
-  /// How long the victim waits before each of its turns.
+  /// How long the starved thread waits before each of its time slices.
   private var slice: Nanoseconds = .zero
   private var turnsLeft: Int = 0
-  /// What is left of the two budgets: for stalls before turns, and for stalls at sites.
+  /// How much more delay may be injected: before threads' time slices, and at preemption sites in the code.
   private var left: (threads: Nanoseconds, sites: Nanoseconds) = (budget, budget)
   private var (starts, turns): (UInt64, UInt64) = (0, 0)
-  /// The keys of the actors that have reached a site.
+  /// The keys of the goroutines and the threads of Python or Java that have reached a preemption site.
   private var actors: Set<UInt64> = []
 
   /// Creates the state for a seed that starves threads, or returns nil for the three in four that do not.
   ///
-  /// The seed is not hashed, so any four seeds in a row have one that does. Half of those are eager.
+  /// The seed is not hashed, so any four seeds in a row have one that starves threads. Half of those set `isEager`.
   init?(of seed: UInt64) {
     guard seed % Self.seedOneIn == 2 else { return nil }
     isEager = seed / Self.seedOneIn % 4 < 2
   }
 
-  /// Starves no more threads before their turns.
+  /// Stops delaying threads before their time slices; delays at preemption sites go on.
   mutating func end() { left.threads = .zero }
 
   private func picks(start number: UInt64, by draw: Draw) -> Bool {
@@ -79,7 +85,7 @@ struct Slowness {
     (victim, slice, turnsLeft) = (thread, Self.slice(by: draw), Self.mostTurns)
   }
 
-  /// Returns how long a thread waits before the turn that it is about to take, or nil if it does not.
+  /// Returns how long a thread waits before the time slice that it is about to get, or nil if it runs at once.
   mutating func stall(beforeTurnOf thread: TracedThread, among all: [TracedThread], by draw: Draw)
     -> Nanoseconds?
   {
@@ -98,7 +104,8 @@ struct Slowness {
     return slice
   }
 
-  /// Returns how long a goroutine, or a thread of Python or Java, waits at its first site, or nil if it does not.
+  /// Returns how long a goroutine, or a thread of Python or Java, waits at the first preemption site that it reaches,
+  /// or nil if it goes on at once.
   ///
   /// Such an actor counts as started when it first comes to the application's code.
   mutating func stall(atSiteOf actor: Actor, by draw: Draw) -> Nanoseconds? {

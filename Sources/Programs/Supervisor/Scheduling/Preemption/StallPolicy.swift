@@ -11,13 +11,14 @@ import Determinism
 /// a race against the time that stalls take. A change of any of them changes what a seed does.
 struct StallPolicy {
   private enum Strategy {
-    /// Independent stalls of any length; the first hit of a lock stalls with a chance of 1 in `oneIn`.
+    /// Independent stalls of any length; a thread's first arrival at a lock stalls with a chance of 1 in `oneIn`.
     case scattered(oneIn: UInt64)
-    /// Short stalls of similar lengths at most hits, so that threads advance in a close, random order.
+    /// Short stalls of similar lengths at most arrivals at sites, so that threads advance in a close, random order.
     ///
     /// Stalls of very different lengths rarely give an order that needs two thread switches.
     case interleaved(isAtLocksOnly: Bool)
-    /// Each thread has a priority, which drops at a few random hits, and a low one waits longer at each lock.
+    /// Each thread has a priority, which drops at a few random points; the lower it is, the longer the thread waits at
+    /// each lock.
     ///
     /// This follows PCT (probabilistic concurrency testing), with delays in place of a strict order.
     case priorities
@@ -33,7 +34,7 @@ struct StallPolicy {
     static let limit: UInt64 = 14
     /// A gate stays closed for at least 256 µs, so that further threads can arrive at it.
     static let leastOfGate: UInt64 = 8
-    /// A restart is held for at least 2 ms, so that a fault has time to strike before the recovery.
+    /// A restarted server is delayed for at least 2 ms, so that a fault has time to strike before the recovery.
     static let leastOfRestart: UInt64 = 11
     /// A thread whose priority drops waits for at least 4 ms, longer than any priority makes a thread wait.
     static let leastOfDemotion: UInt64 = 12
@@ -43,45 +44,51 @@ struct StallPolicy {
   private static let storeRarity: UInt64 = 2
   /// How many times rarer stalls are at a load or a call than at a lock; most sites are of these kinds.
   private static let otherRarity: UInt64 = 6
-  /// One exit in this many is not stalled, so that the order in which the exit comes first is tested too.
+  /// One call of `exit` in this many is not stalled, so that the order in which the exit comes first is tested too.
   ///
   /// The others get the longest stall, since an exit would end threads that nobody joins before they could race.
   private static let unstalledExitOneIn: UInt64 = 4
 
-  /// `scattered`: the chance of a stall halves after this many hits of a site by one thread.
+  /// Under `scattered`, the number of a thread's arrivals at a site after which the chance of a stall has halved.
   private static let scatteredHalfLife: UInt64 = 4
-  /// `interleaved`: the chance of a stall starts at 1 for a lock, and halves after this many hits.
+  /// Under `interleaved`, the number of a thread's arrivals at a site after which the chance of a stall has halved.
+  ///
+  /// At a lock, that chance starts at 1.
   private static let interleavedHalfLife: UInt64 = 16
-  /// `interleaved`: the shortest stall.
+  /// The shortest stall under the `interleaved` strategy.
   private static let shortestInterleaving: Nanoseconds = .microseconds(4)
-  /// `interleaved`: how many lengths there are, each twice the last, so the longest is 128 µs.
+  /// The number of stall lengths under `interleaved`; each is twice the last, so the longest is 128 µs.
   private static let interleavingLengths: UInt64 = 6
 
-  /// `priorities`: a thread starts with a random rank below this one, and has this one after its priority drops.
+  /// The rank of a thread whose priority has dropped, under `priorities`; threads start with a random smaller rank.
   ///
   /// Rank 0 never waits, and rank r waits 4^r µs.
   private static let lowestRank: UInt64 = 5
-  /// `priorities`: at a lock, the priority drops with a chance of this number in `hits + demotionOffset`.
+  /// Under `priorities`, a thread's priority drops at a lock with a chance of this number in `hits + demotionOffset`.
   private static let demotionWeight: UInt64 = 3
-  /// `priorities`: keeps the chance of a drop at the first hits down to about 1 in 7.
+  /// The offset added to `hits` under `priorities`, which keeps the first chances of a priority drop to about 1 in 7.
   private static let demotionOffset: UInt64 = 20
-  /// `priorities`: the chance of a drop stops falling after this many hits, so that a long run still has some.
+  /// The value of `hits` at which the chance of a priority drop stops falling, so that a long run still has drops.
   private static let mostDemotionHits: UInt64 = 500
 
-  /// `gates`: in a small program, the first hit of a lock or a store closes its gate with a chance of 1 in this.
+  /// Under `gates`, the first arrival at a lock or a store closes that site for a while with a chance of 1 in this.
+  ///
+  /// That holds for a small program; see `sitesPerGateStep`.
   private static let gateOneIn: Int = 4
-  /// `gates`: each time this many more sites have been hit, `gateOneIn` grows by 1, or a large program would crawl.
+  /// Under `gates`, the number of distinct sites reached that adds 1 to `gateOneIn`, so that large programs do not
+  /// crawl.
   private static let sitesPerGateStep: Int = 32
-  /// `gates`: the most by which `gateOneIn` grows.
+  /// The most that `sitesPerGateStep` can add to `gateOneIn`.
   private static let mostGateSteps: Int = 20
-  /// `gates`: how many times rarer the first thread closes a gate, since it mostly starts the others.
+  /// Under `gates`, how many times more rarely the first thread closes a site, since it mostly starts the others.
   private static let firstThreadRarity: UInt64 = 2
-  /// `gates`: each waiting thread goes on up to this long after the gate opens, so they leave in a random order.
+  /// The longest extra wait of a thread after a closed site opens, so that the waiting threads leave in a random order.
   private static let gateJitter: Nanoseconds = .microseconds(50)
 
   /// In the long run, some thread is in a full-length stall for at most one part in this many of the time.
   private static let timePerStalledTime: Int64 = 10
-  /// How much stalled time may be spent ahead of that share, so that a short test can be stalled throughout.
+  /// How far the stalled time may run ahead of the share that `timePerStalledTime` sets, so that a short test can be
+  /// stalled throughout.
   private static let allowance: Nanoseconds = .milliseconds(200)
   /// The length to which stalls are cut once the allowance is spent; it still changes the order of threads.
   private static let briefStall: Nanoseconds = .microseconds(40)
@@ -89,15 +96,15 @@ struct StallPolicy {
   private let strategy: Strategy
   private let draw: Draw
   private var order: StartOrder?
-  /// For each site, by its key: how often it has been hit, and when its gate opens.
+  /// The state of each site under `gates`, by the site's key: how often threads have arrived, and when it opens again.
   private var gates: [UInt64: (hits: UInt64, opening: ProgramInstant)] = [:]
-  /// The rank of each thread or goroutine under `priorities`, by the key of its `Actor`.
+  /// The priority rank (0 is highest) of each thread or goroutine under `priorities`, by the key of its `Actor`.
   private var ranks: [UInt64: UInt64] = [:]
-  /// The number of hits at all sites but exits.
+  /// The number of arrivals of threads at all sites except calls of `exit`.
   private var hits: UInt64 = 0
   /// When the last of the stalls so far ends.
   private var busyUntil: ProgramInstant = .start
-  /// When enough time will have passed for the stalls so far to be within their share of it.
+  /// The instant at which the stalls so far will be back within the share of time that `timePerStalledTime` allows.
   private var paidAt: ProgramInstant = .start
 
   init(by draw: Draw) {
@@ -117,7 +124,8 @@ struct StallPolicy {
 
   /// Returns how long a thread or goroutine is stalled at a site, or nil if it passes.
   ///
-  /// `count` is the actor's number of hits at the site, including this one. `hitDraw` is keyed by all three.
+  /// `count` is how often the actor has arrived at the site, including this time. `hitDraw` is a random value keyed by
+  /// the actor, the site and `count`.
   mutating func stall(
     of actor: Actor, at site: Site, count: UInt64, by hitDraw: Draw, now: ProgramInstant
   ) -> Nanoseconds? {
@@ -186,9 +194,9 @@ struct StallPolicy {
     return (gate.opening - now) + Nanoseconds(Int64(jitter))
   }
 
-  /// Returns how long a restarted server is held before its first instruction, or nil if it is not.
+  /// Returns how long a restarted server is delayed before its first instruction, or nil if it starts at once.
   ///
-  /// Half of the seeds hold every restart of the node, and the others none.
+  /// Half of the seeds delay every restart of the node, and the others none.
   func stallOfRestart(by hitDraw: Draw) -> Nanoseconds? {
     draw.purpose(2).happens(.percent(50))
       ? Self.length(by: hitDraw, from: Exponent.leastOfRestart) : nil
@@ -198,7 +206,7 @@ struct StallPolicy {
     Nanoseconds.microseconds(1).doubled(times: exponent)
   }
 
-  /// Draws a length whose exponent is at least `least`.
+  /// Draws a random stall length of 2^n microseconds, where n is at least `least`.
   private static func length(by hitDraw: Draw, from least: UInt64) -> Nanoseconds {
     length(ofExponent: least + hitDraw.purpose(1).below(Exponent.limit - least))
   }

@@ -6,11 +6,14 @@ import Determinism
 /// Go runs the newest first, and a short stall lets any other finish. So independent stalls seldom let one goroutine
 /// get far ahead of several others.
 struct StartOrder {
-  /// The number of start times among which each goroutine of a generation draws; more make ties rarer and runs longer.
+  /// The number of start times from which each goroutine draws one, in a generation (a group that appears together).
+  ///
+  /// More would make ties rarer and runs longer.
   private static let slots: UInt64 = 8
   /// The time between two start times, in which one goroutine can get far ahead of the next.
   private static let spacing: Nanoseconds = .milliseconds(1)
-  /// Up to this many goroutines are all delayed, and the nth after that with a chance of this number in n.
+  /// The number of goroutines that are all delayed at their start; after those, the nth is delayed with a chance of
+  /// this number in n.
   ///
   /// Otherwise a program that starts a goroutine for each request would crawl.
   private static let alwaysDelayed: UInt64 = 32
@@ -18,9 +21,9 @@ struct StartOrder {
   /// Whether goroutines that appear while others wait to start go ahead of those; otherwise they start after them all.
   let isDepthFirst: Bool
   private var actors: Set<UInt64> = []
-  /// The instant from which the start times of the newest generation count.
+  /// The instant from which start times count for the latest group of goroutines that appeared together.
   private var base: ProgramInstant = .start
-  /// When the first and the last member of the newest generation start.
+  /// The earliest and the latest start time in the latest group of goroutines that appeared together.
   private var (first, last): (ProgramInstant, ProgramInstant) = (.start, .start)
 
   /// Draws whether a seed orders the starts of goroutines, and how; nil for the half of the seeds that do not.
@@ -29,7 +32,8 @@ struct StartOrder {
     isDepthFirst = draw.purpose(1).below(2) == 0
   }
 
-  /// Returns how long a goroutine waits at the first site that it reaches; nil at later sites, or if it starts at once.
+  /// Returns how long a goroutine waits at the first preemption site that it reaches; nil at later sites, or if it
+  /// starts at once.
   mutating func stall(of actor: Actor, by draw: Draw, now: ProgramInstant) -> Nanoseconds? {
     guard !actor.isFirst, actors.insert(actor.key).inserted,
       draw.below(UInt64(actors.count)) < Self.alwaysDelayed

@@ -4,14 +4,16 @@
 /// A consumer of a backlog reads the clock once for each record, and a runtime's scheduler at each switch. Only the
 /// consumer may be charged much virtual time for a reading.
 struct ComputeProbe {
-  /// A thread that runs this many instructions between two readings computes; a scheduler's switch takes fewer.
+  /// The number of instructions between two clock readings from which a thread counts as computing; a scheduler's
+  /// switch takes fewer.
   private static let leastInstructions: Int = 10_000
-  /// A thread that runs this many instructions between two readings is charged `ThreadLoad`'s higher rate.
+  /// The number of instructions between two clock readings from which `ThreadLoad` charges a thread its higher rate of
+  /// virtual time.
   private static let heavyInstructions: Int = 200_000
-  /// After a probe at n readings, the next is due at `backoff * n + leastGap` readings, since single steps are slow.
+  /// The spacing of probes, which are slow: after one at n clock readings, the next is due at `backoff * n + leastGap`.
   private static let (backoff, leastGap): (Int64, Int64) = (4, 1_000)
-  /// For how many turns a probe looks for a long computation, since one loop iteration may make several calls close
-  /// together.
+  /// For how many of the thread's time slices a probe looks for a long computation, since one loop iteration may make
+  /// several system calls close together.
   private static let turns: Int = 8
 
   /// How many instructions the last probe counted between two calls, up to its limit.

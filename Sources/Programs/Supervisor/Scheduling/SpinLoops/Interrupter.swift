@@ -29,7 +29,7 @@ final class Interrupter: Sendable {
 
   /// Each interruption comes after this many times the processor time of the last, so long computations see few.
   private static let backoff: Int64 = 4
-  /// An interruption that is brought forward still waits for this many of the watchdog's intervals.
+  /// The least gap, in multiples of `interval`, before an interruption that `interruptAgainSoon` brings forward.
   private static let leastIntervalsBetween: Int64 = 8
 
   private let limit: RawDuration
@@ -45,7 +45,7 @@ final class Interrupter: Sendable {
     self.limit = limit
   }
 
-  /// The processor time that the interrupted thread had used since its last other stop.
+  /// The processor time that the interrupted thread had used since it last stopped by itself, as at a system call.
   var usedTime: RawDuration {
     watch.withLock { $0.stretch == stretch.load(ordering: .relaxed) ? $0.used : 0 }
   }
@@ -75,7 +75,8 @@ final class Interrupter: Sendable {
   /// Notes that the thread has stopped by itself, so that its processor time counts from zero again.
   func noteProgress() { stretch.wrappingAdd(1, ordering: .relaxed) }
 
-  /// Brings the next interruption forward, but not so far that a long scan of memory would be seen at each.
+  /// Brings the next interruption forward, but not so far that several in a row would land in one long scan of memory
+  /// and make it look like a spin loop.
   func interruptAgainSoon() {
     watch.withLock {
       $0.due = min($0.used + max($0.used / 2, Self.leastIntervalsBetween * Self.interval), limit)

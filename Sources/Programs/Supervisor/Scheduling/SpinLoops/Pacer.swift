@@ -5,7 +5,7 @@ import OrreryPlatform
 
 /// Makes a thread that never waits spend virtual time between two of its calls, while other threads go on.
 ///
-/// `ThreadLoad` works out how much it owes.
+/// `ThreadLoad` works out how much time the thread owes.
 struct Pacer {
   /// How long a busy goroutine is stalled so that Go preempts it.
   ///
@@ -13,11 +13,12 @@ struct Pacer {
   private static let goroutineSlice: Nanoseconds = .milliseconds(20)
   /// The most single steps spent on getting from Go's scheduler into a goroutine; each costs about a system call.
   private static let mostStepsToGoroutine: Int = 3_000
-  /// Each time this many searches for a goroutine have failed, the time until the next one doubles.
+  /// The number of failed attempts to single-step a Go thread into a goroutine after which the time between attempts
+  /// doubles.
   private static let vainSearchesPerDoubling: Int = 8
-  /// The time between two searches for a goroutine doubles at most this often, to about 20 s.
+  /// The most times that the gap between attempts to single-step a Go thread into a goroutine doubles, to about 20 s.
   private static let mostDoublings: Int = 10
-  /// The numbers of all system calls are below this.
+  /// An exclusive upper bound on system call numbers.
   private static let callNumberLimit: Int = 512
   private static let getCPU: Int? = (0..<callNumberLimit).first {
     CallTable.row(of: $0).name == "getcpu"
@@ -31,7 +32,8 @@ struct Pacer {
   let kernel: SimulatedKernel
   let preemptor: Preemptor
 
-  /// Charges a thread for the call at which it has stopped, and stalls it before that call if it owes enough time.
+  /// Adds the virtual-time cost of a system call to its thread's debt, and delays the thread before that call if the
+  /// debt is large enough.
   func charge(_ thread: TracedThread, for row: SystemCall, isPolling: Bool) {
     let isBatch: Bool = isPolling && !thread.load.trapsEachReading && thread.fastReadingsLeft < 0
     kernel.clock.spend(
@@ -46,8 +48,8 @@ struct Pacer {
     stall(thread, for: kernel.clock.varying(debt))
   }
 
-  /// Updates a thread's load from how its call was decided: whether it waits, has rested, or has failed to reach a
-  /// peer.
+  /// Updates a thread's `ThreadLoad` from how its system call was handled: whether it blocks, has finished a wait, or
+  /// has failed to reach a peer.
   func observe(_ treatment: Treatment, of thread: TracedThread) {
     let hasWaited: Bool = thread.call?.hasWaited == true
     switch treatment {
@@ -76,8 +78,9 @@ struct Pacer {
     }
   }
 
-  /// Begins the turn of a thread whose call has been answered, single-stepping it if a probe or a goroutine's stall is
-  /// due.
+  /// Begins the time slice of a thread whose system call the supervisor has answered.
+  ///
+  /// The thread is single-stepped if a `ComputeProbe` is measuring it, or if its busy goroutine is due to be delayed.
   func beginTurn(of thread: TracedThread) -> Preemptor.Outcome {
     guard !thread.load.probe.isActive else {
       return preemptor.stepping(thread) { stepper in
@@ -96,7 +99,8 @@ struct Pacer {
     return preemptor.stepping(thread, work: stallInGoroutine)
   }
 
-  /// Single-steps a busy Go thread until it is in a goroutine, and stalls it there so that Go's monitor preempts that.
+  /// Single-steps a busy Go thread until it is in a goroutine, and delays it there so that Go's monitor thread preempts
+  /// the goroutine.
   ///
   /// Go's scheduler and collector make their calls where the monitor sees no goroutine.
   private func stallInGoroutine(by stepper: Stepper) -> Preemptor.Outcome {

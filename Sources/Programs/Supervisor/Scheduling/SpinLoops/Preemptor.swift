@@ -5,24 +5,25 @@ import Determinism
 ///
 /// Real time only decides when a thread is inspected. A `SpinLoop` would never end, whenever it is seen, and its thread
 /// stops at a seeded instruction of it; so the run does not depend on that moment, unless the program uses a count of
-/// the iterations. Any other computation is preempted only after the spin limit, wherever it then is.
+/// the iterations. Any other computation is preempted only after the spin limit (the most processor time allowed
+/// between two system calls), wherever it then is.
 struct Preemptor {
   /// What the preemptor remembers about one thread.
   struct ThreadState {
     /// When the thread may run again, if it is preempted or stalled.
     fileprivate(set) var deadline: ProgramInstant?
-    /// The virtual time for which the thread has been preempted since it last waited.
+    /// The virtual time for which the thread has been preempted since it last blocked in a system call.
     fileprivate var spent: Nanoseconds = .zero
     /// The spin loop in which the thread was preempted, if any, and the index of its next instruction in that loop.
     fileprivate var spin: (loop: SpinLoop, lapIndex: Int)?
-    /// Until this instant the thread is preempted at its next interruption, without having to reach the spin limit
-    /// again.
+    /// The instant until which the thread is preempted whenever it is interrupted, without first computing for the spin
+    /// limit (`ProgramLimits.spin`) again.
     fileprivate var slicedUntil: ProgramInstant = .distantPast
-    /// When the thread's current turn began.
+    /// When the thread's current time slice began.
     fileprivate var start: ProgramInstant = .start
-    /// How many stops of the thread have not ended its current turn.
+    /// How many ptrace stops the thread has had in its current time slice without giving up the processor.
     fileprivate var stops: Int = 0
-    /// The loop in which the thread was last found during this turn, and how often in a row.
+    /// The suspected spin loop in which the thread was last found during this time slice, and how often in a row.
     fileprivate var sightings: (last: SpinSearch.Sighting, count: Int)?
 
     mutating func noteWait() { (deadline, spent) = (nil, .zero) }
@@ -37,29 +38,33 @@ struct Preemptor {
     case reports(Reaper.Report)
   }
 
-  /// The bounds of how long a thread is preempted.
+  /// The shortest and the longest virtual time for which a preempted thread is paused.
   ///
-  /// Each slice lasts as long as all before it, so short spins end soon and long ones cost little.
+  /// Each pause lasts as long as all before it together, so short spins end soon and long ones cost little.
   private static let slices: ClosedRange<Nanoseconds> =
     Nanoseconds.microseconds(50)...Nanoseconds.milliseconds(10)
   /// How often in a row a loop that changes a counter must be seen before it is taken for a spin loop.
   ///
   /// A scan of memory for a sentinel looks like a spin that counts, but not for long.
   private static let sightingsOfCounting: Int = 4
-  /// A thread's turn ends after this many stops that take no turn, such as `stat`; the second applies if it has not
-  /// waited since it was last preempted.
+  /// The number of stops that do not reschedule, such as `stat`, after which a thread is preempted.
+  ///
+  /// The second number applies if the thread has not blocked since it was last preempted.
   private static let (mostStops, mostStopsAgain): (Int, Int) = (50_000, 100)
-  /// For how long a thread that has reached the spin limit is preempted again without reaching it.
+  /// For how long a thread that has computed up to the spin limit (`ProgramLimits.spin`) is preempted again at every
+  /// interruption.
   ///
   /// An interpreter's loop goes on after short waits for its lock or its compiler.
   private static let probation: Nanoseconds = .milliseconds(50)
-  /// A turn ends at its next stop once it has taken this much virtual time, so that timers are not late by more.
+  /// The virtual time after which a thread's time slice ends at its next stop, so that timers are not late by more.
   private static let longestTurn: Nanoseconds = .milliseconds(100)
-  /// A search for a spin loop may take one single step for each this much processor time that the thread has used.
+  /// The processor time that a thread must have used for each single step that a search for its spin loop may take.
   ///
-  /// A failed search takes about one lap, so it costs about a tenth of what the thread has computed.
+  /// A failed search takes about one iteration, so it costs about a tenth of what the thread has computed.
   private static let computingPerStep: RawDuration = 125_000
-  /// The bounds of the longest lap, in instructions, that a search looks for; the upper one bounds its real time.
+  /// The bounds of the longest loop iteration, in instructions, that a search for a spin loop looks for.
+  ///
+  /// The upper bound limits the search's real time.
   private static let lapLimits: ClosedRange<Int> = 128...20_000
 
   let kernel: SimulatedKernel
@@ -76,7 +81,7 @@ struct Preemptor {
       && kernel.table.mayAct(besides: thread)
   }
 
-  /// Begins a turn; a thread that still runs the loop in which it was preempted is preempted again.
+  /// Begins a thread's time slice; a thread that still runs the spin loop in which it was preempted is preempted again.
   func beginTurn(of thread: TracedThread) -> Outcome {
     let state: ThreadState = thread.preemption
     thread.preemption = ThreadState(
@@ -89,7 +94,7 @@ struct Preemptor {
   }
 
   /// Inspects a thread that was interrupted after `time` of computing, and preempts it if it spins or has reached the
-  /// spin limit.
+  /// limit on processor time between system calls.
   func inspect(_ thread: TracedThread, after time: RawDuration) -> Outcome {
     guard starvesOthers(thread) else { return .goesOn }
     guard time < limits.spin, kernel.clock.now > thread.preemption.slicedUntil else {
@@ -114,8 +119,8 @@ struct Preemptor {
     }
   }
 
-  /// Counts a stop that does not end the thread's turn, such as `stat` or `rdtsc`, and preempts a thread that loops on
-  /// those.
+  /// Counts a stop that does not end the thread's time slice, such as `stat` or `rdtsc`, and preempts a thread that
+  /// loops on such stops.
   func noteStop(of thread: TracedThread) -> Outcome {
     thread.preemption.stops += 1
     let state: ThreadState = thread.preemption
@@ -138,7 +143,7 @@ struct Preemptor {
 
   /// Steps a thread to a random instruction of its spin loop, and preempts it there.
   ///
-  /// The instruction is drawn anew for each slice, since the loop may hold a lock that another thread needs.
+  /// The instruction is drawn anew for each preemption, since the loop may hold a lock that another thread needs.
   private func preempt(by stepper: Stepper, in loop: SpinLoop, from lapIndex: Int) -> Outcome {
     let length: Int = loop.lap.count
     assert(loop.lap.indices.contains(lapIndex), "the thread stands at an instruction of the loop")

@@ -13,7 +13,7 @@ struct SpinLoop {
 
   /// The instructions of one iteration, from a start that does not depend on where the thread was interrupted.
   let lap: [Step]
-  /// Whether the loop changes anything, so that the program could tell how many laps it has run.
+  /// Whether the loop changes a register or a flag, so that the program could tell how many iterations it has run.
   let isCounting: Bool
 
   /// Makes a loop from one iteration that begins at any instruction; also returns that instruction's index in the loop.
@@ -29,7 +29,7 @@ struct SpinLoop {
   }
 }
 
-/// The shortest period of a growing sequence, by the failure function of Knuth, Morris and Pratt.
+/// Tracks the shortest period of a growing sequence, by the failure function of Knuth, Morris and Pratt.
 struct Period<Element: Equatable> {
   private(set) var elements: [Element] = []
   /// For each prefix, the length of its longest proper prefix that is also its suffix.

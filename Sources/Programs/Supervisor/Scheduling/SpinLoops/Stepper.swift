@@ -4,7 +4,7 @@ import OrreryPlatform
 
 /// Runs a stopped thread one instruction at a time, in a way that the program cannot notice.
 final class Stepper {
-  /// An arm64 store-exclusive that has not come this many instructions after its load is no longer waited for.
+  /// The most instructions that `stepAtomically` executes to get from an arm64 load-exclusive to its store-exclusive.
   private static let longestExclusivePair: Int = 32
 
   /// The stop or death that the thread reported instead of finishing a single step; the tracer has to handle it.
@@ -55,7 +55,8 @@ final class Stepper {
     }
   }
 
-  /// Executes the next instruction; false if something else has happened.
+  /// Executes the next instruction; returns false if it must not be single-stepped, or if the thread stops otherwise or
+  /// dies.
   func step() -> Bool {
     guard let next else { return false }
     if let access = next.exclusiveAccess(with: thread.registers), emulate(access) { return true }
