@@ -1,6 +1,7 @@
-/// Which uses of breakpoints a scenario asks for in its programs: preemption, failpoints and marks.
+/// What a scenario wants breakpoints in its programs for: delaying threads, and injecting faults at automatic or named
+/// points.
 package struct BreakpointPlan: Hashable, Sendable {
-  /// A named point at which faults can be aimed, and which a node reaches when it enters a function.
+  /// A named fault injection point, which a node reaches when it enters a given function.
   package struct Mark: Hashable, Sendable {
     package let name: String
     package let function: String
@@ -12,19 +13,21 @@ package struct BreakpointPlan: Hashable, Sendable {
   package var preempts: Bool = false
   /// The nodes that get no preemption breakpoints, since finding the sites in a large program is costly.
   package var steadyNodes: [Int] = []
-  /// The nodes on which some seeds starve a thread or process for up to seconds.
+  /// The nodes on which some seeds keep a thread or process from running for up to seconds, as a loaded machine would.
   package var slowNodes: Range<Int> = 0..<0
-  /// Whether rarely called functions and file operations count as marks, at which faults can be aimed.
+  /// Whether rarely called functions and file operations are automatic fault injection points.
   package var hasFailpoints: Bool = false
-  /// The marks of each node, by its index; empty if no node has any.
+  /// The named fault injection points of each node, by the node's index; empty if no node has any.
   package var marks: [[Mark]] = []
 }
 
-/// A program's arrival at a mark, where it stands still until the simulation has had the chance to inject a fault.
+/// A program's arrival at a fault injection point (a mark), where it stands still until the simulation has had the
+/// chance to inject a fault.
 package struct FailpointHit: Sendable {
   package let mark: String
-  /// What the node does at the mark, as words that follow its name, such as `has written wal`.
+  /// What the node does at this point, as words that follow its name in a report, such as `has written wal`.
   package let deed: String
-  /// A key that groups similar hits, which the nemesis treats as one target, such as the function's package.
+  /// A key, such as the function's package, that groups similar hits so that the fault injector treats them as one
+  /// target.
   package let kind: String
 }

@@ -2,9 +2,10 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Stops a program at the entries of functions and at sites, for preemption, failpoints and coverage.
+/// Sets and handles a program's breakpoints, at function entries and preemption sites, to delay threads, inject faults
+/// and measure coverage.
 ///
-/// A hit that only coverage wants costs no virtual time and no draw, so it leaves the run as it is.
+/// A hit that only coverage wants uses no virtual time and no random number, so it leaves the run as it is.
 struct Breakpoints {
   private unowned let kernel: SimulatedKernel
   private let failpoints: Failpoints
@@ -27,10 +28,12 @@ struct Breakpoints {
     guard hasOtherUse || hasRareFunctions, !isDriver || failpoints.hasMarks else { return nil }
   }
 
-  /// Whether anything other than the automatic mark `rare-function` needs breakpoints.
+  /// Whether breakpoints are needed for preemption, the scenario's named fault injection points or coverage, and so not
+  /// only for `rare-function`.
   private var hasOtherUse: Bool { preempts || failpoints.hasMarks || coverage != nil }
 
-  /// Whether a thread's entries into functions count towards the mark `rare-function`.
+  /// Whether a thread's calls of functions can trigger `rare-function`, the fault injection point for functions that
+  /// first run after the boot.
   ///
   /// A command beside the server, such as its admin tool, has had no boot, so all of its functions would be rare.
   private func countsRareFunctions(of thread: TracedThread) -> Bool {

@@ -1,7 +1,9 @@
 #if os(Linux)
 import OrreryLinux
 
-/// A function of a program or library, at whose entry a breakpoint can stand.
+/// A function of a program or library, at whose entry a breakpoint can be set.
+///
+/// `SiteTable` also uses it for an instruction inside a function.
 struct CodeFunction: Hashable {
   /// The namespaces and names of functions that are not the program's own: the standard libraries of C++ and Rust, and
   /// what the linker adds.
@@ -14,7 +16,7 @@ struct CodeFunction: Hashable {
   /// runtime.
   let package: String?
   let offset: Int
-  /// The first eight bytes of the function's code, from which a breakpoint is restored.
+  /// The first eight bytes of the function's code, from which the code is restored when a breakpoint is removed.
   let head: Int
   /// The path of the function's source file; empty except in Go programs.
   var source: String = ""

@@ -3,7 +3,7 @@ import OrreryPlatform
 
 /// Writes the functions that a worker's runs reach to a file, from which `FunctionCoverage` collects them.
 ///
-/// Only functions that none of its runs has reached get a breakpoint.
+/// Only functions that none of the worker's runs has reached get a breakpoint.
 package final class CoverageLog {
   private let path: String
   private var missing: [ObjectIdentifier: Set<Int>] = [:]

@@ -2,24 +2,30 @@
 import Determinism
 import OrreryDisk
 
-/// Tracks at which functions' entries one node reaches marks, at which faults can be aimed; it outlasts the node's
-/// crashes.
+/// Tracks which function entries of one node are marks, the named points at which faults can be injected.
+///
+/// It outlasts the node's crashes. Besides the scenario's marks there is the automatic `rare-function`, for functions
+/// that first run after the boot.
 final class Failpoints {
   private struct File {
-    /// The names of the marks at each function, by its offset; `countdowns` has the entries left until it reaches
-    /// `rare-function`.
+    /// The names of the marks (fault injection points) at each function, by the function's offset.
+    ///
+    /// `countdowns` has the number of calls of each function that are left until it triggers the mark `rare-function`.
     var marks: [Int: [String]] = [:]
     var countdowns: [Int: Int] = [:]
   }
 
-  /// A rare function reaches its mark at a random one of its first entries, up to this many.
+  /// The number of a function's first calls among which a random one triggers the fault injection point
+  /// `rare-function`.
   ///
   /// Recovery often calls the function in which a node has crashed, so the first entry alone would tell little.
   private static let mostEntries: UInt64 = 3
 
-  /// Whether the cluster's boot is over; no fault strikes before, and a function that runs before is not rare.
+  /// Whether the cluster's boot is over.
+  ///
+  /// No fault is injected during the boot, and a function that runs during it never triggers `rare-function`.
   var hasBooted: Bool = false
-  /// The marks whose functions have not been found in any file that the node has loaded.
+  /// The scenario's marks (fault injection points) whose functions are in no file that the node has loaded so far.
   private(set) var unresolved: [BreakpointPlan.Mark]
   let isAutomatic: Bool
   private let marks: [BreakpointPlan.Mark]
@@ -33,14 +39,16 @@ final class Failpoints {
 
   var hasMarks: Bool { !marks.isEmpty }
 
-  /// The offsets of a file's functions that need breakpoints for marks, in no order.
+  /// The offsets of a file's functions that need breakpoints because faults can be injected at their entries, in no
+  /// order.
   func offsets(in table: FunctionTable, withRare: Bool) -> [Int] {
     let file: File = files[ObjectIdentifier(table)] ?? survey(table)
     files[ObjectIdentifier(table)] = file
     return Array(file.marks.keys) + (withRare ? Array(file.countdowns.keys) : [])
   }
 
-  /// Counts an entry into a function; returns the marks that it reaches, and whether its breakpoint is still needed.
+  /// Counts an entry into a function; returns the fault injection points that it triggers, and whether its breakpoint
+  /// is still needed.
   func enter(_ function: CodeFunction, of table: FunctionTable, withRare: Bool) -> (
     hits: [FailpointHit], stays: Bool
   ) {
@@ -84,7 +92,8 @@ final class Failpoints {
 }
 
 extension SimulatedKernel {
-  /// Reaches the automatic mark `file-change` if a disk operation has changed a file's name or size.
+  /// Reports the automatic fault injection point `file-change` if a disk operation has created, renamed, removed or
+  /// resized a file.
   func reachFileChange(by operation: DiskOperation) {
     let deed: String
     switch operation.kind {
@@ -97,7 +106,8 @@ extension SimulatedKernel {
     reach("file-change", by: "\(deed) \(operation.name)")
   }
 
-  /// Reaches the mark of a file operation, if the scenario has failpoints.
+  /// Reports that a file operation has reached the named fault injection point, if the scenario has automatic
+  /// failpoints and the boot is over.
   func reach(_ mark: String, by deed: @autoclosure () -> String) {
     guard let failpoints = host?.failpoints, failpoints.isAutomatic, failpoints.hasBooted else {
       return

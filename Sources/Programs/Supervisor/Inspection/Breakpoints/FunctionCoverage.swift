@@ -25,7 +25,7 @@ package final class FunctionCoverage {
     folders = try WorkingDirectories()
   }
 
-  /// Lets the workers that start from now on report under a name.
+  /// Makes the worker processes that start from now on report their coverage under the name `group`.
   package func begin(group: String) {
     groups.append((group, folders.directory(of: group)))
     setenv(Self.variable, groups[groups.count - 1].folder, 1)

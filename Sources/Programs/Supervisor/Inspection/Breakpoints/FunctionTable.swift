@@ -4,7 +4,7 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// The functions of one file, from Go's table, its ELF symbols, or its debug file.
+/// The functions of one executable or library, from Go's `pclntab`, its ELF symbols, or its debug file.
 final class FunctionTable: Sendable {
   /// The interpreters and language libraries, by their file names without versions, whose functions do not count as the
   /// program's own.
@@ -27,8 +27,9 @@ final class FunctionTable: Sendable {
   let functions: [CodeFunction]
   /// The functions that belong to the program and not to a runtime or standard library, one for each entry address.
   let own: [CodeFunction]
-  /// Whether the file's code is searched for preemption sites: that of any program, and of a library with symbols, but
-  /// of no runtime.
+  /// Whether the file's code is searched for preemption sites, the instructions at which threads can be delayed.
+  ///
+  /// Programs and libraries with symbols are searched, but no language runtime.
   let isSearched: Bool
   let runtime: ManagedRuntime?
   private let knownSites: Mutex<SiteTable?> = Mutex(nil)
@@ -75,8 +76,8 @@ final class FunctionTable: Sendable {
 
   /// Reads a file's functions from its symbols or its debug file; `name` is nil for a part of a runtime.
   ///
-  /// Those of a stripped library count as the system's. Those of a stripped program count as its own if it exports
-  /// many, as PostgreSQL does.
+  /// A stripped library's functions count as the system's. A stripped program's functions count as its own if it
+  /// exports many, as PostgreSQL does.
   private static func symbols(of file: CodeFile, named name: String?, isProgram: Bool)
     -> [CodeFunction]
   {

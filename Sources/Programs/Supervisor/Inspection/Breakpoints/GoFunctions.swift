@@ -19,8 +19,9 @@ struct GoFunctions {
   /// The size in bytes of an address in the table of functions.
   private let width: Int
   private let count: Int
-  /// The file offsets of the `pclntab`'s parts; before Go 1.16 there are no compilation units, and all count from its
-  /// start.
+  /// The file offsets of the `pclntab`'s subtables.
+  ///
+  /// Before Go 1.16 there is no table of compilation units, and all references count from the start of the `pclntab`.
   private let (names, paths, values, records, index): (Int, Int, Int, Int, Int)
   private let units: Int?
 

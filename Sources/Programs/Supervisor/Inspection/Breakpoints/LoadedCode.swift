@@ -8,13 +8,13 @@ struct LoadedCode {
   let addresses: Range<Int>
   /// What is added to an offset in the file to get its address in the process.
   let shift: Int
-  /// The file's preemption sites; nil without preemption.
+  /// The instructions of the file at which threads can be delayed; nil if preemption is off.
   var sites: SiteTable?
   /// Whether `SiteWatch` has set breakpoints at the entries of the file's functions that have not run yet.
   var isWatched: Bool = false
-  /// For each preemption site with a breakpoint, by its offset: for how many more hits it keeps that.
+  /// The number of further hits for which each preemption site keeps its breakpoint, by the site's offset.
   var budgets: [Int: Int] = [:]
-  /// The watched sites whose breakpoints are removed until another thread can run, since no race is possible before.
+  /// The preemption sites whose breakpoints are removed until another thread can run, since no race is possible before.
   var dormant: [CodeFunction] = []
 
   /// The function or site that may have a breakpoint at an address.

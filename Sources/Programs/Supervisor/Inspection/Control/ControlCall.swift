@@ -9,7 +9,7 @@ extension ServerHost {
     return []
   }
 
-  /// Whether a one-time connection fault is set up on this node and has not struck yet.
+  /// Whether a one-time connection fault is set up on this node and has not been triggered yet.
   package var hasArmedFault: Bool {
     #if os(Linux)
     if let host = self as? Host {

@@ -11,9 +11,9 @@ struct DebuggerPrompt {
   private static let continuations: [String] = ["c\n", "cont\n", "continue\n"]
   private static let mostShown: Int = 1 << 18
 
-  /// The threads whose last output was a prompt.
+  /// The threads whose last output was a prompt of Python's debugger.
   private var askers: [ObjectIdentifier] = []
-  /// What the node has logged since the last answer; kept only for a console.
+  /// The node's output since the last debugger command, which the user has yet to see; kept only with a `TestConsole`.
   private var unshown: [UInt8] = []
   /// Whether the user's last command left the debugger active, in which case any output that ends with a space is a
   /// prompt.

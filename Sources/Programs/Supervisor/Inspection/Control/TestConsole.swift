@@ -1,6 +1,6 @@
 /// The occasions on which a debugger inside a test program may use Orrery's stdin and stderr.
 package enum TestConsole: String, CaseIterable, Sendable {
   case breakpoints
-  /// The debugger may do so at failures of tests, and at breakpoints too.
+  /// The debugger may use Orrery's stdin and stderr when a test fails, as well as at breakpoints.
   case failures
 }

@@ -3,7 +3,8 @@ import OrreryLinux
 import OrreryPlatform
 
 extension SimulatedKernel {
-  /// Records in the program's step whether it is stuck, and any cycle of threads that wait for each other's locks.
+  /// Records in the current `ProgramStep` whether the program is stuck, and any cycle of threads that wait for each
+  /// other's locks.
   ///
   /// Call it when no thread can run.
   func noteDeadlocks() {

@@ -27,7 +27,7 @@ final class StackReader {
       .filter { $0.isExecutable && $0.path.hasPrefix("/") }
   }
 
-  /// The program's own frames of a thread that is held in a call, the innermost first.
+  /// The stack frames in the program's own code of a thread that is blocked in a system call, the innermost first.
   func frames(of thread: TracedThread) -> [ThreadPlace.Frame] {
     var (next, found): (StackFrame?, [ThreadPlace.Frame]) = (StackFrame(thread.registers), [])
     for _ in 0..<Self.mostFrames {

@@ -1,7 +1,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Where a thread waits, and for what, without real IDs or addresses.
+/// A report's description of a waiting thread: its stack and what it waits for, without real IDs or addresses.
 package struct ThreadPlace: Sendable {
   package struct Frame: Sendable, Equatable {
     package let function: String
@@ -29,8 +29,9 @@ package struct ThreadPlace: Sendable {
 }
 
 extension ServerHost {
-  /// Where each waiting thread of the node's program stands; this reads symbols and is slow, so it is for findings
-  /// only.
+  /// The stack and the cause of the wait for each waiting thread of the node's program.
+  ///
+  /// This reads symbols and is slow, so use it only to report a failure.
   package var places: [ThreadPlace] {
     #if os(Linux)
     if let table = (self as? Host)?.program?.kernel.table {

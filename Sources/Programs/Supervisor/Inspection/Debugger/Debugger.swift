@@ -2,7 +2,7 @@
 package final class Debugger {
   /// An event to tell the user about; it is delivered on the thread of the run, where no clock may be read.
   package enum News {
-    /// The run stands still until gdb connects.
+    /// The run is paused until gdb connects.
     case waits(node: String, program: String)
     case refusedWrite
     case detached
@@ -14,7 +14,7 @@ package final class Debugger {
   let node: String?
   /// The name of the process to debug; if nil, the node's server is stopped once the boot is over.
   let program: String?
-  /// Whether the run has come to where debugging should begin; no process is stopped before this is set.
+  /// Whether the run has reached the point at which debugging should begin; no process is stopped before this is set.
   package var isDue: Bool = false
   package var listener: (News) -> Void = { _ in }
   package internal(set) var hasStopped: Bool = false

@@ -3,7 +3,8 @@ import CSupervisor
 import OrreryLinux
 import OrreryPlatform
 
-/// Lets gdb read a node's files, in its image or layer too, and its memory as it would be without the supervisor.
+/// Lets gdb read a node's files, including those of its container image or layer, and its memory as it would be without
+/// the supervisor's patches.
 struct GDBFiles {
   private static let mostOpen: Int = 512
   /// The replies of gdb's file protocol for `ENOENT`, `EBADF`, `EINVAL` and `EROFS`.
@@ -100,7 +101,7 @@ struct GDBFiles {
     return Descriptor.open("/proc/self/fd/\(file.number)", flags: O_RDONLY)
   }
 
-  /// The protocol's `struct stat`, which is big-endian, with the mode, the size and the time of the last change.
+  /// Encodes a file's mode, size and modification time as the big-endian `struct stat` of gdb's protocol.
   private static func status(of file: Descriptor) -> [UInt8] {
     let status: stat = file.status
     var bytes: [UInt8] = Array(repeating: 0, count: 64)

@@ -100,7 +100,7 @@ final class GDBLink {
     write([Self.start] + body + Array("#\(sum.hexadecimal)".utf8))
   }
 
-  /// Shows a line in gdb, which must be waiting for a stop.
+  /// Prints a line on gdb's console; gdb must be waiting for the program to stop.
   func say(_ line: String) { send("O" + Array("orrery: \(line)\n".utf8).hexadecimal) }
 
   private func nextByte() -> UInt8? {

@@ -3,16 +3,18 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Chooses the process that gdb sees, and holds the whole run while gdb is at its prompt.
+/// The server side of gdb's remote protocol, which chooses the process that gdb sees and pauses the whole run while gdb
+/// is at its prompt.
 ///
 /// gdb sees one process. Its forks have the same code at the same addresses, so they appear as further threads;
 /// its successor after a restart appears as an exec. No process is kept here, as that would keep its files open.
 final class GDBStub {
   /// What gdb has asked for with its last `continue` or `step`; threads have their virtual IDs.
   struct Order {
-    /// The thread that steps, and the address that it is to leave; nil if it is to finish its system call.
+    /// The thread to single-step and the address that it is to leave; the address is nil if the thread is to finish its
+    /// system call.
     var step: (thread: pid_t, start: Int?)?
-    /// The threads whose stops gdb expects, if not all; the schedule runs the others too.
+    /// The threads whose stops are reported to gdb, or nil for all; the scheduler runs the other threads too.
     var shown: [pid_t]?
   }
 
@@ -35,7 +37,7 @@ final class GDBStub {
   private var watchdog: Watchdog?
   private var node: String?
   private(set) var executable: String?
-  /// Whether gdb has yet to hear of the process or its new program.
+  /// Whether gdb has yet to be told that the process was attached or has executed a new program.
   private var hasNewImage: Bool = false
   private var endStatus: Int32 = SIGKILL
   private var isOver: Bool = false
@@ -54,15 +56,17 @@ final class GDBStub {
     "p\(String(identifier, radix: 16)).\(String(thread.virtualIdentifier, radix: 16))"
   }
 
-  /// Attaches gdb to a process if that is due, and lets it interrupt; call it before a program runs, while all threads
-  /// are stopped.
+  /// Attaches gdb to a process if debugging is due to begin, and stops the run if gdb has sent Ctrl-C.
+  ///
+  /// Call it before a program runs, while all threads are stopped.
   func willRun(_ kernel: SimulatedKernel, watchedBy watchdog: Watchdog) {
     choose(in: kernel, watchedBy: watchdog)
     if let thread = threads.first { attend(to: thread) }
   }
 
-  /// Notes a process's exec, which detaches it from gdb unless it is the only one there, and may start the process that
-  /// gdb waits for.
+  /// Notes a process's exec, which detaches the process from gdb unless it is the only one being debugged.
+  ///
+  /// The new program may be the one that gdb waits for, and is then attached.
   func noteExec(of thread: TracedThread, in kernel: SimulatedKernel, watchedBy watchdog: Watchdog) {
     if thread.process.debugger.take() != nil, threads.isEmpty {
       adopt(thread, in: kernel, watchedBy: watchdog)
@@ -119,7 +123,7 @@ final class GDBStub {
   }
 
   /// Stops the run for gdb if there is a reason besides breakpoints and steps: a new program, Ctrl-C, or the end of the
-  /// shown thread.
+  /// threads that gdb has resumed.
   func attend(to thread: TracedThread) {
     let shown: TracedThread? = order.shown.map { $0.compactMap(self.thread).first } ?? thread
     if hasNewImage {
@@ -136,7 +140,7 @@ final class GDBStub {
     }
   }
 
-  /// Reports a stop, and answers gdb until it lets the run go on.
+  /// Tells gdb that a thread has stopped, and answers gdb's packets until it lets the run go on.
   func stop(_ thread: TracedThread, for signal: Int32, _ reason: String = "") {
     (selected, lastSignal) = (thread.virtualIdentifier, Self.number(ofSignal: signal))
     stopReply = "T\([UInt8(lastSignal)].hexadecimal)\(reason)thread:\(name(of: thread));"

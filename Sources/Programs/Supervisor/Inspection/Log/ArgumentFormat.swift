@@ -1,12 +1,12 @@
 #if os(Linux)
-/// How the call log shows one argument.
+/// How the log of system calls shows one argument of a call.
 enum ArgumentFormat: Sendable {
   case int, long, bits, mode, address
   case descriptor, signal, clock, openFlags
   /// A process or thread ID, which is shown as the virtual one.
   case identifier
   case path
-  /// A list of strings that a null pointer ends.
+  /// A null-terminated array of strings, such as `argv`.
   case words
   /// Data that a call sends; the next argument has the buffer's length, or the number of vectors.
   case sent, sentVectors, sentMessage

@@ -5,7 +5,7 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// Puts the arguments of one call into words, much as strace does.
+/// Formats the arguments of one system call, much as strace does.
 struct ArgumentText {
   /// How many bytes of a buffer, and how many items of a list, the call log shows.
   private static let (mostBytes, mostItems): (Int, Int) = (64, 16)
@@ -72,7 +72,7 @@ struct ArgumentText {
     }
   }
 
-  /// Whether a futex operation has a timeout.
+  /// Whether the call, taken as a futex call, is an operation that waits and so has a timeout argument.
   private var waits: Bool {
     let code = Int32(truncatingIfNeeded: registers[1]) & FutexCalls.Operation.mask
     return [.wait, .waitBitset, .lock, .lockOnClock].contains(FutexCalls.Operation(rawValue: code))
@@ -113,7 +113,9 @@ struct ArgumentText {
     return Self.list(words.map { path(at: $0) ?? "?" }, of: words.count)
   }
 
-  /// The first bytes of a transfer; a checksum of all stands for the rest, so that equal lines mean equal data.
+  /// Formats the first bytes of the data that a call sends or receives.
+  ///
+  /// A checksum of all the bytes stands for the rest, so that equal lines mean equal data.
   private func contents(_ format: ArgumentFormat, at index: Int, count: Int) -> String? {
     let (value, next) = (registers[index], registers[index + 1])
     let transfer: Transfer =
@@ -181,7 +183,7 @@ struct ArgumentText {
       + (flags & Operation.isOnWallClock != 0 ? "|FUTEX_CLOCK_REALTIME" : "")
   }
 
-  /// A C string literal in ASCII, so that no byte of a program can steer a terminal.
+  /// Formats bytes as a C string literal in ASCII, so that no byte of a program can steer a terminal.
   private static func quoted(_ bytes: some Sequence<UInt8>) -> String {
     var text: String = "\""
     for byte in bytes {

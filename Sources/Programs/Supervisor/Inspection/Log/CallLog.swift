@@ -1,4 +1,4 @@
-/// Receives the trapped calls and the log lines of supervised programs.
+/// Receives an strace-like log of the intercepted system calls of supervised programs, and the lines that they log.
 package struct CallLog {
   /// One line of the call log: a system call, a signal, a thread's start or end, or a line that the program has logged.
   package struct Line: Sendable {

@@ -3,9 +3,11 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Writes the call log of one program; it only looks on, so the run is the same with it and without.
+/// Writes the strace-like log of one program's system calls; it only observes, so the run is the same with it and
+/// without.
 ///
-/// A listener may read a clock, which traps while threads run, so lines wait until the program's step ends.
+/// A listener may read a real clock, which traps while the program's threads run. So lines are buffered until the
+/// program hands control back to the simulator.
 final class CallLogger {
   /// A system call that has begun and whose line is not complete yet.
   private struct Entry {
@@ -37,7 +39,8 @@ final class CallLogger {
       arguments: row.arguments.enumerated().map { text.text($1, at: $0) })
   }
 
-  /// Notes how a call was decided; returns a treatment with the same effect that also reports the result.
+  /// Logs how the supervisor handles a system call; returns a `Treatment` with the same effect that also logs the
+  /// call's result.
   func observing(_ treatment: Treatment, of thread: TracedThread) -> Treatment {
     switch treatment {
     case .postpone: break
@@ -103,7 +106,7 @@ final class CallLogger {
     if let first = table.threads.first { add("+++ killed by Orrery +++", by: first) }
   }
 
-  /// Hands the lines so far to the listener, and those of the program's own log.
+  /// Passes the buffered lines to the listener, followed by the lines that the program itself has logged in `step`.
   func flush(with step: ProgramStep = ProgramStep()) {
     for line in lines { listener.take(line) }
     lines = []

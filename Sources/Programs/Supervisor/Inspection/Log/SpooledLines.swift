@@ -1,8 +1,8 @@
 import OrreryPlatform
 
-/// Lines in a temporary file without a name, since a run can make millions of calls.
+/// A sequence of lines kept in an unnamed temporary file, since the log of a run can have millions of system calls.
 ///
-/// All are added before the first is read, and one reader reads at a time.
+/// All lines are added before the first is read, and one reader reads at a time.
 package final class SpooledLines: Sequence {
   private let file: UnsafeMutablePointer<FILE>
 
