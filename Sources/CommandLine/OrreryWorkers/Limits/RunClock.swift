@@ -5,14 +5,14 @@ import OrreryPlatform
 /// It stands still while they wait for a processor or are stopped, so a busy machine does not make a run late.
 /// It never runs faster than real time, however many processors they use.
 struct RunClock {
-  /// How often the processes are sampled within the limit.
+  /// How many times the processes are sampled within the run's time limit.
   ///
   /// A sample reads the state of every thread of a cluster, so samples are rare enough that most runs end before the
   /// first one.
   private static let samplesPerLimit: Double = 20
   /// The longest time between two samples, which bounds by how much a run can overshoot a long limit.
   private static let longestInterval: TimeInterval = 1
-  /// The fraction of disk waits that counts.
+  /// The fraction of the time spent waiting for the disk that counts towards the limit.
   ///
   /// A slow disk is not the run's fault, but an endless wait must end too.
   private static let shareOfDisk: Double = 0.1

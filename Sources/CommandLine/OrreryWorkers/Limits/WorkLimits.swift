@@ -6,8 +6,8 @@ package import Terminal
 package struct WorkLimits: Sendable {
   /// For how many seconds after the deadline or a signal a command may still save and print what it has.
   package static let grace: TimeInterval = 2
-  /// The least time for a step such as reading a scenario or telling a story, which a short `--run-timeout` is not
-  /// meant to cut off.
+  /// The least time limit for work other than a run, such as reading a scenario or explaining a failure, which a short
+  /// `--run-timeout` is not meant to cut off.
   private static let leastSecondsOfStep: TimeInterval = 5
   /// The default of `--run-timeout`.
   ///
@@ -18,7 +18,7 @@ package struct WorkLimits: Sendable {
   /// A thread that has finished its last work, and that `watch` can therefore use again.
   private static let idleThread: Mutex<WorkThread?> = Mutex(nil)
 
-  /// The time at which the budget of `--for` is used up; nil without that option.
+  /// The time at which the duration given with `--for` is over; nil without that option.
   package var deadline: Date?
   /// The value of `--run-timeout` in seconds, if the user gave one.
   let runTimeout: TimeInterval?
@@ -54,9 +54,9 @@ package struct WorkLimits: Sendable {
         "\(Program.name): gave up \(work): the time of --for is over\n", code: .inconclusive)
   }
 
-  /// Does work in this process, and throws if it reaches a limit or a signal arrives.
+  /// Runs `work` in this process, and throws if it exceeds a limit of time or memory, or a signal arrives.
   ///
-  /// `name` names it in that error.
+  /// `name` names the work in that error.
   package func watch<Value: Sendable>(
     _ name: String, work: @escaping @Sendable () -> Result<Value, CommandFailure>
   ) throws(CommandFailure) -> Value {

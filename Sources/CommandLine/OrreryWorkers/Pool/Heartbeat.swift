@@ -4,7 +4,7 @@ import Terminal
 
 /// A message about a run of external programs, which a worker sends to its parent as one line on stderr.
 package enum Heartbeat {
-  /// The run has reached this virtual time and state.
+  /// A progress report: the virtual time that the run has reached, and a text for the status line.
   case progress(ClusterFeed.Status)
   /// The named thread of an external program is using most of the processor.
   case busy(thread: String)

@@ -6,19 +6,20 @@ package import Terminal
 
 /// A pool of workers that are child processes, so that a run which crashes or hangs cannot end the command.
 ///
-/// A question is one line of JSON on a worker's stdin. An answer is JSON on its stdout, followed by an empty line,
-/// because a long line may arrive in pieces.
+/// A request (a `Question`) is one line of JSON on a worker's stdin. An answer is JSON on its stdout, followed by an
+/// empty line, because a long line may arrive in pieces.
 ///
 /// The pool reports a worker's death only if the system under test caused it. After any other loss of a process it
 /// starts a new one under the same worker number, which callers do not notice; `WorkerLoss` tells the cases apart.
 package struct ProcessWorkers: WorkerPool {
   /// What `wait` does once a signal has arrived or the command's deadline has passed.
   package enum Interruption {
-    /// It keeps waiting, because the caller is a campaign that stops the pool itself and accepts undecided runs.
+    /// `wait` keeps waiting, because the caller is a campaign that stops the pool itself and accepts runs without a
+    /// verdict.
     case ignored
-    /// It throws: at once after a signal, and otherwise when the grace period after the deadline ends.
+    /// `wait` throws: at once after a signal, and otherwise when the grace period after the deadline ends.
     case thrown
-    /// It throws after one more grace period, in which the caller can save what it has achieved.
+    /// `wait` throws after one more grace period, in which the caller can save what it has achieved.
     case deferred
   }
 
@@ -27,7 +28,7 @@ package struct ProcessWorkers: WorkerPool {
     let number: Int
     /// The number of the worker's current process in the `ChildPool`.
     let child: Int
-    /// The questions that the worker has not answered yet.
+    /// The requests that the worker has not answered yet.
     ///
     /// It is working on the first one.
     var questions: [Question] = []
@@ -38,17 +39,17 @@ package struct ProcessWorkers: WorkerPool {
     ///
     /// Printing each report would bury a campaign's own output.
     var backtrace: Backtrace = Backtrace()
-    /// Measures the time spent on the current question; nil until the pool first checks the limits for it.
+    /// Measures the time spent on the current request; nil until the pool first checks the limits for it.
     var clock: RunClock?
     /// The limit for which the pool has killed the process, if it has.
     var exceededLimit: WorkerLoss?
-    /// Whether the current question is being asked for the second time, after a process was lost.
+    /// Whether the current request is being sent for the second time, after the worker's previous process died.
     var isRetrying: Bool = false
     /// The progress that the worker has last reported for its current run.
     var status: ClusterFeed.Status?
     /// The thread that the worker has last reported as using most of the processor in its current run.
     var busyThread: String?
-    /// The value of `waited` when the worker gave its last answer.
+    /// The time of the worker's last answer, on the pool's clock `waited`.
     var answeredAt: TimeInterval = 0
   }
 
@@ -58,18 +59,19 @@ package struct ProcessWorkers: WorkerPool {
   ///
   /// Checking after every answer would slow fast runs.
   private static let limitCheckInterval: TimeInterval = 0.05
-  /// The most that one poll adds to `waited`.
+  /// The most seconds that one poll of the workers adds to the pool's clock `waited`.
   ///
   /// A longer poll means that the machine was suspended meanwhile.
   private static let longestCountedPoll: TimeInterval = 1
-  /// The factor by which an ablation may exceed the time limit of a run, since it consists of many reruns.
+  /// The factor by which an ablation, which repeats a run many times with faults left out, may exceed the time limit of
+  /// one run.
   private static let ablationTimeFactor: Double = 10
   /// How many characters of an answer that cannot be decoded are quoted in the error.
   private static let mostQuotedCharacters: Int = 200
 
   /// Called when a worker reports that a run from a snapshot differed from the same run made from the start.
   package var onSnapshotMismatch: () -> Void = {}
-  /// Called when the pool is stopped, with the question that has been waiting longest for its answer.
+  /// Called when the pool is stopped, with the request that has been waiting longest for its answer.
   package var onUnfinished: (Question) -> Void = { _ in }
 
   private let setup: WorkerSetup
@@ -82,9 +84,9 @@ package struct ProcessWorkers: WorkerPool {
   ///
   /// It leaves out the time for which the machine was suspended, so that closing a laptop makes no run time out.
   private var waited: TimeInterval = 0
-  /// The value of `waited` when the pool first saw a signal or the end of the deadline.
+  /// When the pool first saw a signal or that the deadline had passed, on its clock `waited`.
   private var interruptedAt: TimeInterval?
-  /// The value of `waited` when the pool last checked the time and memory of its workers.
+  /// When the pool last checked the time and memory of its workers, on its clock `waited`.
   private var limitsCheckedAt: TimeInterval = 0
 
   /// Creates a pool without workers; `start` adds them.
@@ -248,7 +250,7 @@ package struct ProcessWorkers: WorkerPool {
     return [.answered(worker: worker.number, .outcome(outcome))]
   }
 
-  /// Gives a worker a new process under its old number, and asks that process the open questions.
+  /// Gives a worker a new process under its old number, and sends that process the unanswered requests.
   private mutating func replace(_ worker: Worker, asking questions: [Question], isRetrying: Bool)
     throws(CommandFailure)
   {

@@ -6,19 +6,20 @@ import Simulation
 package import Supervisor
 import Terminal
 
-/// Answers questions about real servers inside a worker process, by branching runs from snapshots to save their boot.
+/// Answers a worker process's requests for runs of real servers by forking the runs from snapshots, to save their boot.
 ///
-/// A branch that differed from the same run made from the start would go unnoticed. So every finding, and a sample
-/// of the other branches, is compared with such a run. The shrinker makes that comparison itself, for its result.
+/// A forked run (a branch) that differed from the same run made from the start would go unnoticed. So every branch that
+/// finds a violation, and a sample of the others, is compared with such a run. The shrinker makes that comparison
+/// itself, for its result.
 package final class SnapshotWorker: @unchecked Sendable {
-  /// The snapshots of one run, from which modified reruns of that run branch, such as those without some fault.
+  /// The snapshots of one run, from which variations of that run are forked, such as reruns without some fault.
   private struct Reruns {
     let scenario: Int
     let seed: UInt64
     /// The outcome of the unmodified run, made from the start.
     let original: Outcome
     let brancher: Brancher
-    /// The number of questions that have been answered from these snapshots.
+    /// The number of requests that have been answered from these snapshots.
     var answerCount: Int = 0
 
     func outcome(of rerun: Rerun, fromBoot: Bool = false) -> Outcome? {
@@ -33,23 +34,25 @@ package final class SnapshotWorker: @unchecked Sendable {
 
   /// The value of `ORRERY_SNAPSHOTS`: `off` disables snapshots, and `log` prints a line for each restore.
   private static let setting: String? = ProcessInfo.processInfo.environment["ORRERY_SNAPSHOTS"]
-  /// The first branch of a scenario that is checked.
+  /// The ordinal of a scenario's first run from a snapshot that is checked against the same run made from the start.
   ///
   /// It comes early, so that even a short campaign has a check.
   private static let firstSample: Int = 2
-  /// The number of branches from one check to the next.
+  /// The number of runs from snapshots between two checks against a run made from the start.
   ///
   /// Each check costs a whole run, with its boot.
   private static let sampleInterval: Int = 50
-  /// The reason that is given for an undecided run whose branch differed from its run from the start.
+  /// The reason reported when a run has no verdict because its results from a snapshot and from the start differed.
   private static let mismatchReason: String =
     "the run differed when it began at a snapshot; set ORRERY_SNAPSHOTS=off"
 
   private let scenarios: [any WorkerScenario]
-  /// Whether the scenarios are tests of one cluster, which share their boots and are sampled together.
+  /// Whether the scenarios are tests of one cluster, so that they share the snapshots of its boots and one countdown to
+  /// the next check.
   private let sharesBoots: Bool
   private let progressFeed: ClusterFeed
-  /// Makes the runs of a campaign and of the shrinker, which are asked for with a whole `Question`.
+  /// Forks from snapshots the runs that a campaign or the shrinker requests, each of which a `Question` describes in
+  /// full.
   private lazy var runs: Brancher = makeBrancher { [scenarios] text, context in
     guard let question = StableJSON.read(text, as: Question.self) else {
       preconditionFailure("this process has encoded the question")
@@ -59,17 +62,17 @@ package final class SnapshotWorker: @unchecked Sendable {
   }
   /// The snapshots of the run whose reruns were last asked for.
   private var reruns: Reruns?
-  /// For each scenario, the number of branches until the next check.
+  /// For each scenario, the number of runs from snapshots until the next is checked against a run from the start.
   private var countdowns: [Int]
   private var lastBoot: (scenario: Int, number: UInt64)?
-  /// False once a branch has differed; every later run is then made from the start.
+  /// Whether no run from a snapshot has differed from its run from the start; once false, snapshots are not used.
   private var isTrusted: Bool = true
   /// The reasons for running without a snapshot that have been printed, so that each is printed once.
   private var printedReasons: [String] = []
 
   /// Creates the snapshot logic of a worker.
   ///
-  /// Each forked branch reports the progress that it finds in `progressFeed`.
+  /// Each process forked from a snapshot reports the progress that it finds in `progressFeed`.
   package init(_ scenarios: [any WorkerScenario], sharesBoots: Bool, progressFeed: ClusterFeed) {
     precondition(!scenarios.isEmpty, "a worker has a scenario")
     self.scenarios = scenarios
@@ -78,7 +81,7 @@ package final class SnapshotWorker: @unchecked Sendable {
     countdowns = scenarios.map { _ in Self.firstSample }
   }
 
-  /// Answers a question from snapshots, or returns nil if the caller has to make the runs from the start.
+  /// Answers a request with runs from snapshots, or returns nil if the caller has to make the runs from the start.
   package func answer(_ question: Question) -> Answer? {
     guard scenarios[question.scenario].runsServers, isTrusted else { return nil }
     let experiment: Experiment = scenarios[question.scenario].experiment
@@ -102,7 +105,8 @@ package final class SnapshotWorker: @unchecked Sendable {
     }
   }
 
-  /// Makes a campaign's run as a branch, and repeats it from the start if it has a finding or is in the sample.
+  /// Makes a campaign's run from a snapshot, and repeats it from the start if it finds a violation or is due for a spot
+  /// check.
   private func checkedOutcome(of question: Question) -> Outcome? {
     let (text, isBranch) = runs.answer(StableJSON.line(question), takesSnapshots: false)
     guard let outcome = StableJSON.read(text, as: Outcome.self) else { return nil }
@@ -120,9 +124,9 @@ package final class SnapshotWorker: @unchecked Sendable {
       unfinishedIn: original.scenario, seed: original.seed, because: Self.mismatchReason)
   }
 
-  /// Counts a branch, and returns whether it is to be checked against a run from the start.
+  /// Counts a run from a snapshot, and returns whether it is to be checked against a run from the start.
   ///
-  /// If the branch that is due is the first of its boot, the next branch is checked instead. Only a later branch
+  /// If the run that is due is the first from its boot's snapshot, the next run is checked instead. Only a later run
   /// can show that an earlier one has left state behind.
   private func isSampled(_ question: Question) -> Bool {
     let scenario: Int = sharesBoots ? 0 : question.scenario
@@ -135,7 +139,8 @@ package final class SnapshotWorker: @unchecked Sendable {
     return true
   }
 
-  /// Compares a branch with its run from the start, and returns whether snapshots can still be trusted.
+  /// Compares a run from a snapshot with the same run from the start, and returns whether snapshots can still be
+  /// trusted.
   private func agrees(_ branch: Outcome?, with original: Outcome) -> Bool {
     if ReplayObstacle(between: original, and: branch) != nil {
       isTrusted = false
@@ -147,10 +152,11 @@ package final class SnapshotWorker: @unchecked Sendable {
     return isTrusted
   }
 
-  /// Calls `work` with an experiment whose reruns are branches; returns nil if a branch cannot reproduce the original.
+  /// Calls `work` with an experiment whose reruns are forked from snapshots; returns nil if such a fork cannot
+  /// reproduce the original run.
   ///
   /// The unmodified run is checked first, through all of its snapshots. It is checked again from the boot after the
-  /// 1st, 2nd, 4th and 8th answer, and so on, which shows whether the branches have left state behind.
+  /// 1st, 2nd, 4th and 8th answer, and so on, which shows whether the forks have left state behind.
   private func rerunning(
     _ question: Question, original: @autoclosure () -> Outcome, work: (Experiment) -> Answer
   ) -> Answer? {

@@ -3,7 +3,7 @@ import OrreryPlatform
 import Reporting
 package import Terminal
 
-/// The reason for which a process ended in the middle of a run.
+/// The reason for which a worker process ended in the middle of a run.
 ///
 /// It decides whether the run is retried, is a finding of the system under test, or stays without a verdict.
 package enum WorkerLoss {
@@ -25,7 +25,8 @@ package enum WorkerLoss {
   /// Whether the cause lay outside the run, so that the same run may succeed in a new process.
   package var isWorthRetrying: Bool { if case .killed = self { true } else { false } }
 
-  /// Returns the death to report as a finding, or nil if the system under test is not to blame.
+  /// Returns the crash or exceeded limit to report as a bug of the system under test, or nil if that system is not to
+  /// blame.
   ///
   /// A system written in Swift runs inside the lost process, and so can crash or exhaust it. External programs run
   /// in processes of their own, under the supervisor's limits, and are never to blame.
@@ -44,7 +45,7 @@ package enum WorkerLoss {
 
   /// Returns why a run has no verdict.
   ///
-  /// After a timeout that includes its seed, and the thread that was busy.
+  /// After a timeout, the explanation includes the run's seed and the thread that was busy.
   func explanation(forSeed seed: UInt64, busyThread: String?) -> Explanation {
     guard case .outOfTime = self else { return explanation }
     let activity: String = busyThread.map { "was busy in \($0)" } ?? "did not end"
@@ -77,7 +78,7 @@ package enum WorkerLoss {
 
   /// The words that tell a user why a lost run has no verdict.
   struct Explanation {
-    /// The cause comes first, and advice and details follow it.
+    /// The parts of the explanation: first the cause, then advice and details.
     let clauses: [String]
 
     /// The clauses as one sentence, for a run that a campaign counts as undecided.

@@ -14,7 +14,7 @@ package struct WorkerSetup {
     }
   }
 
-  /// The scenarios that every worker loads, in the order by which questions refer to them.
+  /// The scenarios that every worker loads; a request to a worker (a `Question`) names one by its index here.
   let scenarios: [Scenario]
   /// The command-line arguments that make Orrery's executable a worker for those scenarios.
   let arguments: [String]

@@ -12,6 +12,8 @@ package struct Backtrace {
       + "limit=\(mostFrames),unwind=fast,symbolicate=fast,swift-backtrace=\(printer)"
   }()
 
+  /// The most stack frames that a crash report prints.
+  ///
   /// Only the innermost frame with a source file is used, and each further frame takes time to symbolicate.
   private static let mostFrames: Int = 24
 

@@ -12,7 +12,7 @@ package struct ChildPool {
     case ended(child: Int, ChildExit)
   }
 
-  /// How long `wait` sleeps at most while a child that has closed its pipes, and so cannot wake it, is exiting.
+  /// The longest sleep of `wait` while a child is exiting that has closed its pipes, and so cannot wake the poll.
   private static let exitPollMilliseconds: Int32 = 1
 
   private var members: [(number: Int, process: ChildProcess)] = []

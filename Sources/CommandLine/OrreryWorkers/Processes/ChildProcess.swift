@@ -41,7 +41,7 @@ package final class ChildProcess {
 
   /// Kills all children that are still running.
   ///
-  /// Call it before exiting, since abandoned work never releases its own.
+  /// Call it before exiting, since work that was abandoned at a limit never releases its `ChildProcess` objects.
   package static func killRemaining() {
     living.withLock { for identifier in $0 { kill(identifier, SIGKILL) } }
     Orphans.reapDying()
