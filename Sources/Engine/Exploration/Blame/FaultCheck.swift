@@ -1,33 +1,38 @@
-/// Finds the deciding fault of a failing run: the first fault after which no further one is necessary for the failure.
+/// Finds the injected fault that decides a failing run: the first after which the failure needs no further fault.
 ///
 /// Each rerun keeps the first faults of the run and omits the rest, so it equals the failing run up to the first
 /// omitted fault. The search tries to cut next to the suspected faults first, and then bisects. Faults are known by
 /// their indices in the fault plan.
 package struct FaultCheck {
-  /// Reruns the seed without some faults, and returns whether the violation shows.
+  /// Repeats the failing run without the faults at some indices of the plan, and returns whether the violation recurs.
   ///
-  /// It returns nil if the rerun is undecided or the budget is spent, which ends the search.
+  /// It returns nil if the rerun is inconclusive or no more reruns are allowed, which ends the search.
   package typealias Rerun = (_ omitted: [Int]) -> Bool?
 
-  /// How many suspects are tried before the search bisects.
+  /// How many suspected faults are tried before the search bisects.
   ///
   /// Each wrong guess can waste two reruns.
   private static let mostGuesses: Int = 2
 
-  /// The faults that had an effect, in the order in which they struck.
+  /// The plan indices of the faults that had an effect, in the order in which they took effect.
   private let struck: [Int]
-  /// The longest prefix of `struck` with which the seed is known to pass (or -1), and the shortest with which it fails.
+  /// The lengths of the longest prefix of `struck` with which the run is known to pass (or -1), and of the shortest
+  /// with which it is known to fail.
   private var bounds: (passing: Int, failing: Int)
   /// How many reruns have given an answer.
   package private(set) var runs: Int = 0
-  /// Whether the violation shows with the deciding fault alone; nil if that is not known.
+  /// Whether the violation recurs if the blamed fault (`deciding`) is the only one injected; nil if that is not known.
   package private(set) var isEnoughAlone: Bool?
-  /// A later fault that causes the violation alone, although earlier faults cause such a violation too.
+  /// The plan index of a fault that is blamed instead of the earlier one that the bisection found; nil if there is
+  /// none.
+  ///
+  /// It causes the violation alone, although earlier faults cause such a violation too.
   package private(set) var substitute: Int?
 
   /// Runs the search.
   ///
-  /// `all` has every fault of the plan in the order of striking, and `suspects` the likeliest first.
+  /// All three lists hold indices in the fault plan. `all` has every fault in the order of taking effect, `struck` only
+  /// those that had an effect, and `suspects` the likely causes, the likeliest first.
   package init(all: [Int], struck: [Int], suspects: [Int], by rerun: Rerun) {
     assert(struck.allSatisfy(all.contains), "only faults of the plan can strike")
     self.struck = struck
@@ -52,9 +57,10 @@ package struct FaultCheck {
     if isEnoughAlone != nil { runs += 1 }
   }
 
-  /// Tests a suspect that struck after the deciding fault, and blames it instead if it causes the violation alone.
+  /// Reruns with only the fault at plan index `entry`, and blames that fault instead if the violation recurs.
   ///
-  /// An earlier fault may have done the same harm, which a later one then cured, as a restart does.
+  /// Only a fault that took effect after the one found by the bisection is tested. The earlier fault may have done the
+  /// same harm, which a later one then cured, as a restart does.
   package mutating func prefer(linked entry: Int, among all: [Int], by rerun: Rerun) {
     guard deciding != nil, struck[bounds.failing...].contains(entry),
       let shows = rerun(all.filter { $0 != entry })
@@ -63,30 +69,30 @@ package struct FaultCheck {
     if shows { (substitute, isEnoughAlone) = (entry, true) }
   }
 
-  /// The fault that is blamed; nil if no fault is needed, or the search was cut short.
+  /// The plan index of the fault that is blamed; nil if the failure needs no fault, or the search was cut short.
   package var deciding: Int? {
     if let substitute { return substitute }
     return bounds.failing - bounds.passing == 1 && !needsNoFault ? struck[bounds.passing] : nil
   }
 
-  /// Whether the deciding fault is needed.
+  /// Whether the reruns show that the violation recurs with the blamed fault, and not without it.
   ///
-  /// A substitute is not, since the violation shows without it too.
+  /// This is false if `substitute` is blamed, since the violation occurs without that fault too.
   package var isNeeded: Bool {
     Ablation.Role.isNeeded(recursWith: deciding != nil, mayShowWithout: substitute != nil)
   }
 
-  /// Whether the seed has passed in some rerun.
+  /// Whether some rerun of the bisection ended without the violation.
   package var hasPassed: Bool { bounds.passing >= 0 }
-  /// Whether the violation shows without any fault.
+  /// Whether the violation occurs without any of the faults that had an effect.
   package var needsNoFault: Bool { bounds.failing == 0 }
 
-  /// Whether the reruns leave it open that a fault is the deciding one.
+  /// Whether the fault at a plan index is within the range to which the bisection has narrowed the cause.
   package func admits(_ entry: Int) -> Bool {
     struck[max(0, bounds.passing)..<bounds.failing].contains(entry)
   }
 
-  /// Whether the reruns show that the violation does not need a fault.
+  /// Whether the reruns show that the violation does not need the fault at a plan index.
   package func clears(_ entry: Int) -> Bool {
     entry != deciding && (isEnoughAlone == true || !struck[..<bounds.failing].contains(entry))
   }

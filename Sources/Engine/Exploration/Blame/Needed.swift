@@ -1,5 +1,5 @@
 extension Ablation.Role {
-  /// The definition of `needed`, which every search for blame applies.
+  /// Whether a fault counts as needed for a violation, by the one definition that all searches for its cause share.
   ///
   /// Runs are compared that differ only in one fault. That fault is needed if the violation recurs with it, and shows
   /// in none of the runs without it. The searches differ only in which runs they compare: `Ablation` samples pairs

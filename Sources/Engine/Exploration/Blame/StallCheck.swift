@@ -1,13 +1,14 @@
 /// Shrinks the thread stalls of a failing run to those that the failure needs, by delta debugging.
 ///
-/// A stall is a time for which the supervisor keeps a thread from running. Reruns omit ever smaller groups of stalls.
+/// A stall is a period in which Orrery deliberately keeps a thread from running, to provoke a race. Reruns omit ever
+/// smaller groups of stalls.
 package struct StallCheck<Stall> {
-  /// Reruns the seed with only some stalls allowed, and returns those that occurred and whether the violation shows.
+  /// Repeats the run with only some stalls allowed, and returns the stalls that occurred and whether the violation did.
   ///
-  /// It returns nil once the budget is spent, which ends the search.
+  /// It returns nil once no more reruns are allowed, which ends the search.
   package typealias Rerun = (_ allowed: [Stall]) -> (stalls: [Stall], shows: Bool)?
 
-  /// The fewest stalls with which the violation has shown, the shortest first.
+  /// The smallest set of stalls found with which the violation still occurs, the shortest stall first.
   package private(set) var kept: [Stall]
   /// How many reruns were made.
   package private(set) var runs: Int = 0
@@ -40,7 +41,7 @@ package struct StallCheck<Stall> {
     isMinimal = true
   }
 
-  /// Whether some stalls are kept, and each of them is needed.
+  /// Whether the violation was shown to need thread stalls: `kept` is not empty, and none of them can be omitted.
   package var isNeeded: Bool {
     Ablation.Role.isNeeded(recursWith: !kept.isEmpty, mayShowWithout: !isMinimal)
   }
