@@ -8,7 +8,7 @@ import Simulation
 
 /// A run of real servers: its events and its history, joined with what its programs sent, wrote and logged.
 struct CapturedRun {
-  /// An operation of the history, with the node that invoked it and the moments of its invocation and completion.
+  /// A workload operation from the run's history, with the node that invoked it and when it began and completed.
   struct Call {
     let id: OperationID
     let operation: Operation
@@ -20,7 +20,7 @@ struct CapturedRun {
     var hasSucceeded: Bool { if case .ok = operation.completion { true } else { false } }
     var function: String { operation.invocation.function }
 
-    /// What the client asked for, in the terms of the workload.
+    /// The operation's request in words, in the terms of the workload, such as `submit job 7`.
     var request: String {
       switch function {
       case "inc": "an increment under the lock"
@@ -104,7 +104,7 @@ struct CapturedRun {
     return opened.instant...max(opened, close ?? end).instant
   }
 
-  /// The requests that a client sent while one of its operations was open.
+  /// The requests that a client sent between the invocation and the completion of one of its operations.
   func traffic(of call: Call) -> ArraySlice<CapturedMessage> {
     // What a worker reports about a job is no request.
     guard !isServer(call.node) else { return [] }
@@ -117,7 +117,7 @@ struct CapturedRun {
     return all[low...].prefix { $0.sent < call.ends ?? end }
   }
 
-  /// Each moment at which a node became the leader of its role.
+  /// Each moment at which a node became the leader among the nodes of its role (its group in the scenario).
   var leaderChanges: [(moment: Moment, node: Int)] {
     events.flatMap { event in
       event.details.compactMap {
@@ -128,7 +128,7 @@ struct CapturedRun {
 }
 
 extension Moment {
-  /// A moment that is ordered after the whole boot and before every event.
+  /// The boundary between the cluster's boot and the run: ordered after all of the boot and before every event.
   static let boot: Moment = Moment(event: 0, time: 0, serial: .max)
 
   /// The virtual time of the moment; every moment of the boot maps to the start of the run.
@@ -148,7 +148,7 @@ extension TraceEvent {
     Moment(event: Int(id.number), time: Int64(instant.nanosecondsSinceStart), serial: serial)
   }
 
-  /// The sentences that the simulation attached to this event, apart from the log lines of programs.
+  /// The simulator's own notes on what happened in this event, without the log lines of programs.
   var remarks: [Sentence] { sentences.filter { !$0.subjects.contains(.logLine) } }
 }
 

@@ -6,25 +6,26 @@ import Exploration
 import Histories
 import OrreryCapture
 
-/// The value that a finding is about, and how to recognise it in the bytes of messages and files.
+/// The written value that a violation is about, and how to recognise it in the bytes of messages and files.
 ///
-/// Workloads write small numbers, which occur everywhere by chance. So a datum is recognised by a unique ID in its
-/// request, or else by that whole request, and only failing both by its digits.
+/// An example is a lost element of a set, or a job that ran twice. Workloads write small numbers, which occur
+/// everywhere by chance. So a value is recognised by a unique ID in its request, or else by that whole request, and
+/// only failing both by its digits.
 struct Datum {
-  /// The operation that wrote the datum.
+  /// The client operation that wrote the value.
   let call: CapturedRun.Call
-  /// What the story calls the datum, such as `the value 7` or `job 29`.
+  /// What the failure report calls the value, such as `the value 7` or `job 29`.
   let name: String
-  /// The word and the number by which a log line or a message may mention the datum.
+  /// The word and the number by which a log line or a message may mention the value.
   let mention: NumberedName
-  /// The request that carried the datum to a server; if no request shows its digits, the operation's last request.
+  /// The request that carried the value to a server; if no request shows its digits, the operation's last request.
   let carrier: CapturedMessage
-  /// Byte strings that identify the datum wherever they occur; empty if it can be recognised only by its digits.
+  /// Byte strings that identify the value wherever they occur; empty if it can be recognised only by its digits.
   private(set) var marks: [[UInt8]] = []
-  /// The datum's number in decimal ASCII digits.
+  /// The value in decimal ASCII digits.
   private let digits: [UInt8]
 
-  /// Finds the datum of a run's finding; returns nil if the finding is not about a single written value.
+  /// Finds the value that a run's violation is about; returns nil unless it is about a single written value.
   init?(in run: CapturedRun) {
     guard let call = Self.writer(in: run) else { return nil }
     self.init(writtenBy: call, in: run)
@@ -72,24 +73,24 @@ struct Datum {
       }
   }
 
-  /// Whether the datum can be recognised only by its digits, so that a match needs further evidence.
+  /// Whether the value can be recognised only by its digits, so that a match needs further evidence.
   var hasOnlyDigits: Bool { marks.isEmpty }
 
-  /// Whether the datum's digits appear as text in the request that carried it.
+  /// Whether the value's digits appear as text in the request that carried it.
   var isSpelled: Bool {
     carrier.bytes.index(ofNumber: digits) != nil
       || ArraySlice(carrier.text.utf8).index(ofNumber: digits) != nil
   }
 
-  /// Whether the datum is recognised by a single digit, which may well match by chance.
+  /// Whether the value is recognised by a single digit, which may well match by chance.
   var isDoubtful: Bool { hasOnlyDigits && digits.count == 1 }
 
-  /// The index at which the datum first occurs in some bytes; nil if it does not occur.
+  /// The index at which the value first occurs in some bytes; nil if it does not occur.
   func index(in bytes: ArraySlice<UInt8>) -> Int? {
     hasOnlyDigits ? bytes.index(ofNumber: digits) : marks.compactMap { bytes.place(of: $0) }.min()
   }
 
-  /// Whether a message carries the datum.
+  /// Whether a message carries the value.
   ///
   /// The lengths in a protocol's framing are digits too, so a match of mere digits must also show in the decoded text.
   func isIn(_ message: CapturedMessage) -> Bool {

@@ -3,44 +3,45 @@ import Determinism
 import OrreryCapture
 import ProtocolKit
 
-/// The messages between servers and the disk writes that carried a datum, up to the moment when the violation showed.
+/// The messages between servers and the disk writes that carried one client-written value, until the violation showed.
 struct DatumTrail {
-  /// A write to a node's disk, with the offset in the file at which the datum stands.
+  /// A write to a node's disk, with the file offset of the tracked value.
   typealias Write = (node: Int, write: CapturedDisk.Write, offset: Int)
 
   /// How many messages are kept, the first and the last ones; more would not fit into a story.
   private static let mostMessages: Int = 8
   /// How many writes are kept for each node; a server usually has a log, a data file and an index.
   private static let mostFiles: Int = 3
-  /// If only digits match, a node must send or write them within this time of receiving the datum.
+  /// How soon after receiving the tracked value a node must send or write it, for a match of mere digits to count.
   ///
   /// A longer time would follow slower replication, and admit more matches by chance.
   private static let soon: Nanoseconds = .seconds(1)
 
   let datum: Datum
-  /// The time from the arrival of the datum's request at its server until that server sent the operation's last reply.
+  /// The period in which the server handled the tracked value: from its request's arrival to the operation's last
+  /// reply.
   let service: ClosedRange<Moment>
-  /// The messages that carried the datum from server to server, in order.
+  /// The messages that carried the tracked value from server to server, in order.
   private(set) var messages: [CapturedMessage] = []
-  /// The disk writes that stored the datum.
+  /// The disk writes that stored the tracked value.
   private(set) var writes: [Write] = []
-  /// Whether the messages, and whether the writes, were chosen only by their time because none of them shows the datum.
+  /// Whether `messages` and `writes`, respectively, are guessed from timing because none visibly contains the value.
   private(set) var isByTime: (network: Bool, disk: Bool) = (false, false)
-  /// For each node that received the datum, when it first did.
+  /// When each node first received the tracked value, keyed by node.
   private(set) var holders: SortedMap<Int, Moment> = SortedMap()
 
   private let run: CapturedRun
   private let end: Moment
 
-  /// The node to which the client sent the datum.
+  /// The node to which the client sent the tracked value.
   var server: Int { datum.carrier.recipient }
 
-  /// Whether a power loss or a failed sync undid one of the writes.
+  /// Whether a power loss or a failed sync undid one of the disk writes of the tracked value.
   var hasLostWrite: Bool {
     writes.contains { if case .lost = $0.write.fate { true } else { false } }
   }
 
-  /// Follows a datum until the moment `end`; returns nil if its request reached no server.
+  /// Follows a written value through the servers until the moment `end`; returns nil if its request reached no server.
   init?(of datum: Datum, in run: CapturedRun, until end: Moment) {
     guard let arrival = datum.carrier.received else { return nil }
     let reply: Moment? = run.traffic(of: datum.call).last {
@@ -56,9 +57,10 @@ struct DatumTrail {
     if writes.isEmpty { writes = nextWrites }
   }
 
-  /// Collects the messages that show the datum, and notes which nodes have received it.
+  /// Collects the messages that contain the tracked value, and notes which nodes have received it.
   ///
-  /// Mere digits count only if their sender has just received the datum, and its link had not shown them before.
+  /// A match of mere digits counts only if the sender has just received the value, and had not sent those digits to the
+  /// same recipient before.
   private mutating func findMessages() {
     var known: Set<[Int]> = []
     for message in run.capture.messages.prefix(while: { $0.sent < end })
@@ -74,7 +76,7 @@ struct DatumTrail {
     }
   }
 
-  /// Collects a node's first write that shows the datum in each file; for a duplicated datum, the later writes too.
+  /// Collects a node's first write of the tracked value to each file; for a duplicated value, the later writes too.
   private mutating func findWrites(of node: Int, since: Moment) {
     var (known, found): (Set<Int>, [Write]) = ([], [])
     for write in run.capture.disk(of: node).writes.prefix(while: { $0.moment < end })
@@ -92,7 +94,7 @@ struct DatumTrail {
     writes += found.prefix(Self.mostFiles)
   }
 
-  /// A guess for a datum that no message shows: the next message from its server to each other server.
+  /// The next message from `server` to each other server, as a guess for when no message visibly contains the value.
   ///
   /// If the server sent several while it served the request, the largest is taken.
   private var nextMessages: [CapturedMessage] {
@@ -110,14 +112,14 @@ struct DatumTrail {
     return Array(next.compactMap(\.self).prefix(Self.mostMessages))
   }
 
-  /// When the program of the datum's server next ended, and so lost what it had only in memory.
+  /// When the program of `server` first went down after receiving the value, and so lost what it had only in memory.
   var serverEnd: Moment? {
     run.capture.states.first {
       $0.node == server && $0.state == .down && service.lowerBound < $0.moment && $0.moment < end
     }?.moment
   }
 
-  /// A guess for a datum that no write shows: the server's last write to each file while it served the request.
+  /// The server's last write to each file while it served the request, as a guess for when no write contains the value.
   ///
   /// If it wrote nothing then, its next write to its busiest file is taken.
   private var nextWrites: [Write] {
@@ -133,7 +135,7 @@ struct DatumTrail {
       .map { (server, $0, $0.offset) }
   }
 
-  /// The file that the server wrote to in the most events, which is usually its write-ahead log.
+  /// The file that the server wrote to in the most simulation events, which is usually its write-ahead log.
   var busiestFile: String? {
     var counts: SortedMap<String, (events: Int, last: Int)> = SortedMap()
     for write in run.capture.disk(of: server).writes {

@@ -5,7 +5,9 @@ import ProtocolKit
 
 /// A request or a connection that went wrong: unread, unanswered, refused, slow, or answered with an error.
 struct FailedExchange {
-  /// An unused connection that is closed without an error after this long was given up; a port probe closes sooner.
+  /// How long an unused connection must last for a close without an error to count as a connect timeout.
+  ///
+  /// A port probe closes sooner.
   private static let longestConnect: Nanoseconds = .seconds(1)
   /// How many requests are examined at the end of each connection, and at each end of its series of errors.
   private static let examined: Int = 4
@@ -22,7 +24,7 @@ struct FailedExchange {
   /// The last time before the failure at which the connection worked.
   private let since: Instant
 
-  /// Examines the exchange that a message is part of; returns nil if nothing was wrong with it.
+  /// Examines the request and reply that a message belongs to; returns nil if nothing was wrong with them.
   init?(_ message: CapturedMessage, in run: CapturedRun) {
     let first: CapturedMessage = message.request ?? message
     let last: CapturedMessage = first.reply ?? first

@@ -9,7 +9,7 @@ import Simulation
 
 /// At which nodes and in which period the finding of a run shows, and what went wrong for those nodes meanwhile.
 struct Failure {
-  /// For how many failing nodes the waiting threads are described; each takes up to three steps.
+  /// For how many failing nodes the blocked threads are described; each takes up to three entries of the timeline.
   private static let mostSurveyedNodes: Int = 2
   /// A connection counts as stuck only if its node has sent nothing on it for this long, which a merely slow reply
   /// rarely takes.
@@ -19,8 +19,8 @@ struct Failure {
 
   /// An open connection that a node was left waiting on.
   ///
-  /// `patience` is the nanoseconds until TCP would give up on it, or nil if it never would. The last part is its
-  /// unanswered request.
+  /// `patience` is the nanoseconds until TCP would give up on it, or nil if it never would. `failedExchange` is its
+  /// unanswered request, if any.
   typealias StuckConnection = (
     flow: CapturedFlow, patience: Int64?, failedExchange: FailedExchange?
   )
@@ -35,7 +35,7 @@ struct Failure {
   let test: FailedTestRecord?
   /// For a liveness failure, the last operation of the failing nodes that succeeded.
   private(set) var lastSuccess: CapturedRun.Call?
-  /// The operation that a hung driver never answered.
+  /// The operation that a hung driver (the client program that performs the workload) never answered.
   private(set) var hungCall: CapturedRun.Call?
   /// The time from the last success, or from the start of the test or the run, until the failure showed.
   private(set) var period: ClosedRange<Instant>
@@ -65,8 +65,8 @@ struct Failure {
       .sorted { $0.moment < $1.moment }
   }
 
-  /// The failing nodes: for a job its workers, and otherwise the nodes that the finding names or that ran its
-  /// operations.
+  /// The nodes at which the failure shows: for a job the workers, and otherwise the nodes that the finding names or
+  /// that ran its operations.
   private static func nodes(in run: CapturedRun, of calls: [CapturedRun.Call]) -> [Int] {
     let all: Range<Int> = 0..<run.record.world.cluster.nodeCount
     if calls.contains(where: { $0.function == "submit" }) {
@@ -82,7 +82,7 @@ struct Failure {
     }
   }
 
-  /// The operation of a node that began closest to the time at which its driver was found to hang.
+  /// The operation of a node that began closest to the time at which its client program was found to hang.
   private static func hungCall(of node: Int, in run: CapturedRun) -> CapturedRun.Call? {
     guard run.record.outcome.finding?.subject?.isHang == true,
       let time = run.capture.hangs.first(where: { $0.node == node })?.since
@@ -92,9 +92,9 @@ struct Failure {
       .min { abs($0.begins.time - time) < abs($1.begins.time - time) }
   }
 
-  /// The most telling survey of what a node's threads wait for: the first with a stuck connection, or else the first.
+  /// Picks one snapshot of what a node's threads are blocked on: the first with a stuck connection, or else the first.
   ///
-  /// A process that hangs is surveyed before it is killed, and every node is surveyed when the run ends.
+  /// Such a snapshot, or survey, is taken of a hung process before it is killed, and of every node when the run ends.
   private static func waits(of node: Int, in run: CapturedRun)
     -> (survey: CapturedWaits, stuckConnections: [StuckConnection])?
   {
@@ -104,7 +104,7 @@ struct Failure {
     return all.first { !$0.stuckConnections.isEmpty } ?? all.first
   }
 
-  /// The idle connections of a surveyed node that have an unanswered request or a waiting thread, or were dropped.
+  /// The idle connections in a snapshot of a node that have an unanswered request or a blocked thread, or were dropped.
   private static func stuckConnections(in survey: CapturedWaits, of run: CapturedRun)
     -> [StuckConnection]
   {
@@ -126,7 +126,8 @@ struct Failure {
     }.sorted { $0.failedExchange != nil && $1.failedExchange == nil }
   }
 
-  /// Finds the last success, and narrows `period` to the time from then until the next operation failed.
+  /// Finds the failing nodes' last successful operation, and narrows `period` to the time from then to the next
+  /// failure.
   private mutating func findLastSuccess(in run: CapturedRun, before calls: [CapturedRun.Call]) {
     let job: CapturedRun.Call? = calls.first { $0.function == "submit" }
     // A stand-in or a new driver may succeed after a hang.

@@ -5,10 +5,12 @@ import OrreryCapture
 import ProtocolKit
 import Simulation
 
-/// A fault of a run of real servers, with the connections, processes, files or clocks that it struck.
+/// An injected fault in a run of real servers, with the connections, processes, files or clocks that it affected.
 struct Impact {
-  /// A fault may begin this much later than the time that is computed from the age of its hit, and still account for
-  /// the hit.
+  /// The slack in matching a recorded effect on a connection to the fault that caused it.
+  ///
+  /// The effect records how long its fault had been active. A fault may begin this much later than the time computed
+  /// from that, and still match.
   private static let timingTolerance: Nanoseconds = .microseconds(1)
 
   /// One effect of a fault: when it occurred, on which connection if any, and the sentence that describes it.
@@ -60,7 +62,7 @@ struct Impact {
 
   /// When the fault first took effect.
   ///
-  /// For a lasting fault that is its beginning, since some hits are counted late.
+  /// For a lasting fault that is its beginning, since some of its effects are recorded late.
   var moment: Moment { isOfInstant ? hits.first?.moment ?? beginning : beginning }
 
   /// The time from the fault's first effect until it stopped having any.
@@ -70,7 +72,7 @@ struct Impact {
     return moment.instant...max(moment.instant, end)
   }
 
-  /// The fault's first hit on the connection with a flow number.
+  /// The fault's first recorded effect on the connection with a given number; nil if it had none.
   func hit(on flow: Int) -> Hit? { hits.first { $0.flow == flow } }
 
   /// Whether the fault's kind and nodes let it disturb a connection, regardless of when that connection was open.
@@ -94,7 +96,7 @@ struct Impact {
     }
   }
 
-  /// All faults of a run with their hits, ordered by when each first took effect, or else began.
+  /// All faults of a run with their recorded effects, ordered by when each first took effect, or else began.
   static func all(in run: CapturedRun, of faults: StoryFaults) -> [Impact] {
     let beginnings: [TraceEvent] = run.events.filter { $0.kind == .faultBegins && $0.entry != nil }
     var all: [Impact] = zip(faults.members, beginnings).map {
@@ -128,7 +130,7 @@ struct Impact {
     return all.sorted { ($0.moment, $0.entry) < ($1.moment, $1.entry) }
   }
 
-  /// Whether this fault can have caused an effect that was recorded at a moment on one of some nodes.
+  /// Whether this fault can have caused an effect that was recorded at `moment` on one of the nodes in `ends`.
   private func accounts(for effect: String?, at moment: Moment, on ends: [Int]) -> Bool {
     guard kind.evidence == effect, member.begins <= moment.instant else { return false }
     // A moved name is resolved elsewhere and later, and datagrams are lost where they arrive.
@@ -138,7 +140,7 @@ struct Impact {
         && (kind == .datagramLoss || ends.contains(where: nodes.contains))
   }
 
-  /// Decides whether the fault has struck, once all recorded effects have been assigned to faults.
+  /// Sets `hasStruck`, once all recorded effects have been assigned to faults.
   private mutating func settle(in run: CapturedRun) {
     if kind.isAimed { findAim(in: run) }
     if kind == .nameMove { hits = hits.map { (beginning, nil, $0.text) } }
@@ -155,7 +157,7 @@ struct Impact {
     }
   }
 
-  /// Finds where and when an aimed crash or pause struck, which only the events tell.
+  /// Finds the node and moment of a crash or pause that waited for a trigger point, which only the event log records.
   private mutating func findAim(in run: CapturedRun) {
     for event in run.events where member.isActive(at: event.instant) && hits.isEmpty {
       if event.kind == .aimedCrash, kind == .aimedCrash {

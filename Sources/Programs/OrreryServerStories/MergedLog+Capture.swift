@@ -7,7 +7,9 @@ import ProtocolKit
 import Simulation
 
 extension MergedLog {
-  /// Merges what was captured of a run whose events were recorded.
+  /// Merges the log lines, operations, faults and leader changes of a run into one log, ordered by time.
+  ///
+  /// The run's events must have been recorded.
   package init(_ record: RunRecord, capture: RunCapture) {
     let unread: [CapturedMessage] = capture.messages.filter {
       $0.received == nil && $0.request != nil && $0.role != .handshake
@@ -21,7 +23,8 @@ extension MergedLog {
 }
 
 extension MergedLog.Entry {
-  /// Whether the line or its traffic has a value as a word of its own, and not as part of a time or an address.
+  /// Whether the entry's text or messages contain `value` as a word of its own, and not as part of a time or an
+  /// address.
   package func mentions(_ value: String) -> Bool {
     ([text] + traffic).contains { ArraySlice($0.utf8).index(ofNumber: Array(value.utf8)) != nil }
   }

@@ -4,7 +4,8 @@ import OrreryCapture
 struct NumberedName: CustomStringConvertible {
   /// How many characters may stand between the word and the number, as in `orders SET paid WHERE id = 7`.
   private static let reach: Int = 48
-  /// Room for the 20 digits of a 64-bit number, and for the 4 bytes after them that show whether it ends there.
+  /// How many bytes are examined for the number: the 20 digits of a 64-bit value, and 4 that show whether it ends
+  /// there.
   private static let numberLength: Int = 24
 
   /// The word, in lower case.
@@ -13,7 +14,7 @@ struct NumberedName: CustomStringConvertible {
 
   var description: String { "\(word) \(digits)" }
 
-  /// Whether a text has the word in any case, and this number is the next number after it.
+  /// Whether a text contains `word`, in upper or lower case, with `digits` as the next number after it.
   func isIn(_ text: String) -> Bool {
     let (word, digits): ([UInt8], [UInt8]) = (Array(word.utf8), Array(digits.utf8))
     let bytes: ArraySlice<UInt8> = ArraySlice(text.lowercased().utf8)

@@ -1,8 +1,8 @@
 import Terminal
 
-/// Lays out a text of a user's program so that it can be quoted in a story whose lines are wrapped.
+/// Shortens a message of a program under test so that it can be quoted in a failure report whose lines are wrapped.
 enum Quotation {
-  /// The longest word that still fits beside the indentation of a step in 80 columns.
+  /// The length of the longest word that fits in 80 columns beside the indentation of a timeline entry.
   private static let longestWord: Int = 50
   /// How much of the end of an abbreviated word is kept, since keys often differ only in a number at their end.
   private static let keptEnding: Int = 20
@@ -28,14 +28,14 @@ enum Quotation {
 ///
 /// The more else a sentence says, the shorter its quotes are.
 enum QuoteLength {
-  /// For a step that is about nothing but one request and its reply.
+  /// The length for a timeline entry that is about nothing but one request and its reply.
   static let full: Int = 90
-  /// For one of several exchanges that are listed below a fact.
+  /// The length for one of several requests and replies that are listed as evidence below an observation.
   static let listed: Int = 70
-  /// For a message within a sentence that goes on to say what became of it.
+  /// The length for a message within a sentence that goes on to say what became of it.
   static let inSentence: Int = 60
-  /// For a request that only introduces its quoted reply.
+  /// The length for a request that only introduces its quoted reply.
   static let beforeReply: Int = 50
-  /// For a message that only has to be told apart from others.
+  /// The length for a message that only has to be told apart from others.
   static let brief: Int = 40
 }

@@ -1,20 +1,25 @@
-/// How many reruns a story of real servers may spend on testing what caused the failure.
+/// How often a failing run of real servers may be repeated to test which faults or thread stalls caused the failure.
 ///
-/// The budget is a count, never a time, so a story says the same on every machine and under any load.
+/// The budget is a count, never a time, so the failure report says the same on every machine and under any load.
 package struct RerunBudget: Hashable, Sendable {
-  /// No rerun is made, so faults are only suspected.
+  /// A budget without reruns, so that faults are only suspected and never confirmed.
   package static let none: RerunBudget = RerunBudget()
-  /// Faults are only suspected; if none is, reruns shrink the stalls of threads.
+  /// A budget with reruns only for minimising the injected thread stalls, which is done if no fault is suspected.
   package static let stallsOnly: RerunBudget = RerunBudget(stallReruns: mostStallReruns)
-  /// Reruns find the deciding fault; if no fault is blamed or suspected, they shrink the stalls of threads.
+  /// A budget for bisecting the faults, and for minimising the injected thread stalls if no fault is blamed or
+  /// suspected.
   package static let usual: RerunBudget = RerunBudget(
     faultReruns: mostFaultReruns, stallReruns: mostStallReruns)
-  /// An ablation tests every fault, and reruns shrink the stalls of threads even if a fault is blamed.
+  /// A budget for testing every fault by omitting it, and for minimising the thread stalls even if a fault is blamed.
   package static let thorough: RerunBudget = RerunBudget(
     stallReruns: mostStallReruns, isThorough: true)
 
-  /// Enough for two wrong guesses (4 reruns), a bisection of 63 faults (6), and two tests of a fault alone.
+  /// The most reruns for finding the fault that caused the failure.
+  ///
+  /// That is enough for two wrong guesses (4 reruns), a bisection of 63 faults (6), and two tests of a fault alone.
   private static let mostFaultReruns: Int = 12
+  /// The most reruns for minimising the injected thread stalls.
+  ///
   /// Delta debugging takes about two reruns for each halving and each needed stall, among up to thousands of stalls.
   private static let mostStallReruns: Int = 100
   /// How many system calls the reruns of one search may make together.
@@ -22,17 +27,20 @@ package struct RerunBudget: Hashable, Sendable {
   /// Every call stops its thread several times under ptrace, so the count of calls is the best deterministic measure
   /// of what a run costs. A higher limit settles the cause of more long runs, and makes their users wait longer.
   static let callsPerSearch: Int = 2_000_000
-  /// A single rerun can rarely settle anything, so a search that cannot afford this many is not begun.
+  /// The fewest reruns that a search must be able to afford, or it is not begun; a single one rarely settles anything.
   private static let fewestUsefulReruns: Int = 2
 
-  /// The most reruns that the search for the deciding fault may make.
+  /// The most reruns that the search for the fault which caused the failure may make.
   private(set) var faultReruns: Int = 0
-  /// The most reruns that the shrinking of stalls may make.
+  /// The most reruns that minimising the injected thread stalls may make.
   private(set) var stallReruns: Int = 0
-  /// Whether the story asks for an ablation, which limits its own reruns, and tests stalls beside a blamed fault.
+  /// Whether every fault is tested by omitting it (an ablation), and thread stalls are tested even if a fault is
+  /// blamed.
+  ///
+  /// The ablation limits its own reruns.
   private(set) var isThorough: Bool = false
 
-  /// This budget, reduced to what is affordable for a run that makes so many system calls.
+  /// This budget, reduced to the reruns that fit into `callsPerSearch` if each makes `calls` system calls.
   func limited(forCallsPerRun calls: Int) -> RerunBudget {
     let share: Int = Self.callsPerSearch / max(1, calls)
     let affordable: Int = share < Self.fewestUsefulReruns ? 0 : share

@@ -6,7 +6,7 @@ import ProtocolKit
 import Simulation
 import Terminal
 
-/// What the capture adds to the space-time diagram of a story.
+/// What the captured traffic adds to the space-time diagram of a failure report.
 extension ServerStory {
   /// How many characters of a message label its arrow, which shares a row of 80 columns with the lanes.
   private static let labelLength: Int = 48
@@ -22,7 +22,7 @@ extension ServerStory {
     return Set(indices.filter { $0 >= 0 }).sorted()
   }
 
-  /// The nodes at which the named faults struck, each once.
+  /// The nodes affected by the faults that the report blames or suspects, each once.
   private var struckNodes: [NodeID] {
     let all: [Int] = named.map(\.impact).flatMap { impact in
       impact.nodes
@@ -31,7 +31,7 @@ extension ServerStory {
     return Set(all).sorted().map { NodeID($0) }
   }
 
-  /// The named faults with what they struck and when, for the diagram and its legend.
+  /// The blamed or suspected faults with what they affected and when, for the diagram and its legend.
   var tracedFaults: TracedFaults {
     let strikes: [(Int, ClosedRange<Instant>)] = impacts.filter(\.isOfInstant).map {
       ($0.entry, $0.period)
@@ -48,7 +48,7 @@ extension ServerStory {
     return labelled
   }
 
-  /// The replies that the named faults have lost, as rows of the picture.
+  /// A diagram row for each reply that a blamed or suspected fault dropped.
   private var lostReplies: [Diagram.Row] {
     named.map(\.impact).filter { $0.kind == .lostReply }.compactMap { impact in
       guard case let (moment, flow?, _)? = impact.hits.first else { return nil }

@@ -6,24 +6,24 @@ import ProtocolKit
 import Simulation
 import Terminal
 
-/// The steps about the failure itself: the last success, the failed requests, exits, and what is left waiting.
+/// The timeline entries about the failure itself: the last success, failed requests, exits, and what is left waiting.
 extension ServerStory {
   /// How many of the last requests of a hung operation or a failed test are shown.
   private static let lastRequests: Int = 2
-  /// A program that exits within this time after a named fault is taken to have exited because of it.
+  /// How soon after a blamed or suspected fault a program must exit for the exit to be attributed to that fault.
   private static let exitDelay: Nanoseconds = .seconds(5)
   /// How many stuck connections of a node get a sentence of their own.
   private static let mostStuckConnections: Int = 2
   /// How many different system calls are listed for a node's waiting threads.
   private static let mostWaitKinds: Int = 6
-  /// A request counts as a server's routine once it has been sent this often.
+  /// How often a server must have sent a kind of request for it to count as routine.
   private static let fewestRoutineRequests: Int = 3
-  /// A routine request that was last sent up to this long before the trouble began was still in use then.
+  /// How long before the trouble began a server's routine request may have last been sent, and still count as in use.
   private static let routineInterval: Nanoseconds = .seconds(2)
   /// A routine request counts as abandoned if it was not sent for this long before the run ended.
   private static let abandonedAfter: Nanoseconds = .seconds(10)
 
-  /// The failed request that the story is about: one of the deciding fault, or else the nearest to the failure.
+  /// The failed request to report: one that the main suspected fault caused, or else the nearest to the failure.
   var mainFailedExchange: FailedExchange? {
     let (all, earlier): ([FailedExchange], [Impact]) = (failure.failedExchanges, earlier)
     let nearest: FailedExchange? = failure.isLiveness ? all.first : all.last
@@ -37,7 +37,7 @@ extension ServerStory {
     return own ?? (calls.isEmpty && !(failure.isLiveness && !named.isEmpty) ? nearest : nil)
   }
 
-  /// The main failed request, the last success, the operation that hangs, and the course of a failed test.
+  /// The timeline entries for the main failed request, the last success, a hung operation, and a failed test's course.
   var failureSteps: [Step] {
     var steps: [Step] = []
     if let failedExchange = mainFailedExchange {
@@ -63,7 +63,7 @@ extension ServerStory {
     return steps + testSteps + laterFailures
   }
 
-  /// When a failed test began and ended, and its last requests.
+  /// The timeline entries for when a failed test began and ended, and for its last requests.
   private var testSteps: [Step] {
     guard calls.isEmpty, let node = failure.nodes.first, !run.isServer(node),
       run.record.outcome.finding?.property == "test-passes"
@@ -86,7 +86,7 @@ extension ServerStory {
     ] + requests
   }
 
-  /// How the operations of a client that was not served again ended, in one step.
+  /// One timeline entry which says that a client failed all operations after its last success; empty if it did not.
   private var laterFailures: [Step] {
     guard failure.isLiveness, failure.hungCall == nil, let node = failure.nodes.first,
       !run.isServer(node)
@@ -108,13 +108,15 @@ extension ServerStory {
     ]
   }
 
-  /// A remark in parentheses that counts the repeats of a step, so that a loop takes one step; empty without repeats.
+  /// A remark in parentheses that says how often and when something recurred; empty if it occurred only once.
+  ///
+  /// It lets a loop take a single timeline entry.
   func repeats(_ moments: [Moment], as noun: String = "times") -> String {
     guard moments.count > 1, let first = moments.min(), let last = moments.max() else { return "" }
     return " (\(moments.count) \(noun) from \(time(first)) to \(time(last)))"
   }
 
-  /// The programs that exited, deadlocked or ran out of time, each message once; the failing nodes come first.
+  /// The timeline entries for programs that exited, deadlocked or timed out, each message once and failing nodes first.
   var exitSteps: [Step] {
     let since: Moment = named.map(\.impact.moment).min() ?? span.lowerBound
     // A process that has hung may die of the request for its traceback.
@@ -140,7 +142,7 @@ extension ServerStory {
     return (own + others).map { ($0.moments[0], $0.text + repeats($0.moments)) }
   }
 
-  /// Where the threads of a stuck node wait, and which request it has stopped sending.
+  /// The timeline entries for where the threads of a stuck node are blocked, and which request it has stopped sending.
   var waitSteps: [Step] {
     // A driver that answers with errors is only waiting for its next operation.
     failure.waits.filter { !$0.stuckConnections.isEmpty || laterFailures.isEmpty }.flatMap {
@@ -194,7 +196,7 @@ extension ServerStory {
       "\(NodeID(survey.node)) \(verb) its connection \(peer)\(request ?? "")\(fate ?? ""). \(patience)"
   }
 
-  /// The commonest request that a server sent until the failure, and never again.
+  /// A timeline entry for the commonest request that a server sent until the failure and never again; empty if none.
   private func abandonedRequest(of node: Int) -> [Step] {
     guard run.isServer(node) else { return [] }
     var kinds: [String: (count: Int, last: CapturedMessage)] = [:]
@@ -221,6 +223,6 @@ extension ServerStory {
 }
 
 extension FailedExchange {
-  /// A key that the attempts of one request share.
+  /// The description of the failed request with its variable parts masked, which all retries of the request share.
   fileprivate var shape: String { Highlights.template(of: words(to: QuoteLength.brief)) }
 }

@@ -5,21 +5,23 @@ import OrreryCapture
 import ProtocolKit
 import Simulation
 
-/// Which faults a story names, what they struck, and how sure it is of them.
+/// Which faults a failure report blames or suspects, what they affected, and how certain that is.
 extension ServerStory {
   /// A request that was sent at most this long before a fault is shown as what the fault interrupted.
   private static let interruptedWithin: Nanoseconds = .seconds(1)
-  /// A fault that follows an event of its node this closely was triggered by that event, as by a failpoint.
+  /// How closely a fault must follow an event of its node to count as triggered by that event, as by a failpoint.
   private static let failpointWithin: Nanoseconds = .microseconds(1)
   /// How many events before a fault are searched for the failpoint that triggered it.
   private static let failpointEvents: Int = 2
-  /// How many direct consequences of the deciding fault are shown: its client's next requests, or the ends of
+  /// How many direct consequences of the main suspected fault are shown: a client's next requests, or ends of
   /// processes.
   private static let mostConsequences: Int = 2
-  /// How many faults a story names, unless reruns blame more; the others are only counted.
+  /// How many faults a report lists individually, unless reruns blame more; the others are only counted.
   private static let mostNamed: Int = 3
 
-  /// Names the faults that an ablation or some reruns blame, and the suspects that those have not cleared.
+  /// Chooses the faults to report and labels them `F1`, `F2` and so on.
+  ///
+  /// They are the faults that `ablation` or the reruns blame, and the suspects that neither has ruled out.
   mutating func nameFaults(given ablation: Ablation?, checkingBy rerun: FaultCheck.Rerun?) {
     let ranked: [Suspect] = rankedSuspects
     var blamed: [Int] = ablation?.blamedEntries(of: run.record.plan) ?? []
@@ -54,7 +56,7 @@ extension ServerStory {
       impacts.map(\.entry).filter { entry in named.contains { $0.impact.entry == entry } })
   }
 
-  /// Searches for the deciding fault by reruns, trying the suspects first.
+  /// Reruns the seed without some faults to find the one that caused the failure, trying the suspects first.
   private func check(_ suspects: [Suspect], by rerun: FaultCheck.Rerun) -> FaultCheck {
     let begun: [Int] = impacts.map(\.entry)
     let all: [Int] = begun + run.record.plan.entries.indices.filter { !begun.contains($0) }
@@ -79,9 +81,10 @@ extension ServerStory {
   /// The name of a fault in the story, such as `F1`; nil if the story does not name it.
   func name(of impact: Impact) -> String? { faults.name(ofEntry: impact.entry) }
 
-  /// The story's verdict about its faults; nil if the run has none.
+  /// The report's conclusion about which faults caused the failure; nil if the run has no faults.
   ///
-  /// With `isAblated` the text only counts the omitted faults, since the table of the ablation has the verdicts.
+  /// `isAblated` says that each fault was tested by omitting it. The text then only counts the faults that are not
+  /// shown, since the table of those tests has the verdicts.
   func cause(isAblated: Bool) -> Story.Cause? {
     guard !impacts.isEmpty else { return nil }
     let others: [Impact] = impacts.filter { name(of: $0) == nil }
@@ -99,7 +102,7 @@ extension ServerStory {
       text: ((isAblated ? [] : verdict) + rest).joined(separator: " "))
   }
 
-  /// The sentences that say whether each named fault is needed, enough or only suspected.
+  /// The sentences that say whether each reported fault is necessary for the failure, sufficient, or only suspected.
   private var verdict: [String] {
     let title = { (impact: Impact) -> String in
       "\(name(of: impact) ?? ""), the \(impact.kind) at \(time(impact.moment)),"
@@ -136,7 +139,7 @@ extension ServerStory {
     return ["\(head): \(proof)."] + alone + others
   }
 
-  /// A step for the beginning of each named fault, and for what it struck or destroyed.
+  /// The timeline entries for the beginning of each blamed or suspected fault, and for what it affected or destroyed.
   var faultSteps: [Step] {
     named.map(\.impact).flatMap { impact -> [Step] in
       let (name, fault): (String, Fault) = (name(of: impact) ?? "", impact.member.fault)
@@ -170,7 +173,7 @@ extension ServerStory {
       }
   }
 
-  /// The hit of a fault that the story shows: one on a connection that the story is about, or else the first.
+  /// The one effect of a fault to show: an effect on a connection that is involved in the failure, or else the first.
   func shownHit(of impact: Impact) -> Impact.Hit? {
     let messages: [CapturedMessage] =
       calls.flatMap(run.traffic) + (clue?.requests ?? []) + (trail?.messages ?? [])
@@ -178,7 +181,8 @@ extension ServerStory {
     return impact.hits.first { $0.flow.map(flows.contains) == true } ?? impact.hits.first
   }
 
-  /// What the deciding fault interrupted, how its processes ended, and what its client did next.
+  /// The timeline entries around the main suspected fault: what it interrupted, how processes ended, and what the
+  /// affected client did next.
   var contextSteps: [Step] {
     guard let impact = named.first?.impact else { return [] }
     let moment: Moment = impact.moment
@@ -227,7 +231,7 @@ extension ServerStory {
       + retrySteps(after: impact)
   }
 
-  /// The first request to a fault's nodes that a server read after it, which is often a retry.
+  /// A timeline entry for the first request that reached a fault's nodes after the fault, which is often a retry.
   private func retrySteps(after impact: Impact) -> [Step] {
     guard !impact.stops, trail == nil, !impact.hits.isEmpty else { return [] }
     return run.capture.messages.lazy.filter {

@@ -2,7 +2,7 @@ import Reporting
 import OrreryCapture
 import ProtocolKit
 
-/// The steps about a lost write to a file that a failing server names in its last errors.
+/// The timeline entries about a lost write to a file that a failing server names in its last errors.
 extension ServerStory {
   /// How many of the last logged errors are searched for words about files; a fatal error is often not the last.
   static let lastErrors: Int = 8
@@ -30,7 +30,7 @@ extension ServerStory {
     return nil
   }
 
-  /// A step for the lost write, and one for its loss.
+  /// The timeline entries for `lostWrite`: one for the write, and one for its loss.
   var fileSteps: [Step] {
     guard let (node, write, loss) = lostWrite else { return [] }
     let size: String = StoryWords.count(write.bytes.count, noun: "byte")

@@ -5,9 +5,9 @@ import OrreryCapture
 import ProtocolKit
 import Terminal
 
-/// The log lines that have a part in a story.
+/// The choice of the log lines that a failure report quotes.
 extension ServerStory {
-  /// How many distinct errors are offered as steps.
+  /// How many distinct logged errors are candidates for the report's timeline.
   private static let mostErrors: Int = 5
   /// How many last lines of a failing server are shown if it logged no error.
   private static let lastLines: Int = 2
@@ -29,7 +29,7 @@ extension ServerStory {
   /// A line that is logged within this time after a fault, or before a failure, is taken to be about it.
   private static let reach: Nanoseconds = .seconds(15)
 
-  /// The step that quotes a log line.
+  /// The timeline entry that quotes a log line, followed by `ending`.
   private func step(_ line: Line, ending: String = "") -> Step {
     (
       line.moment,
@@ -37,7 +37,7 @@ extension ServerStory {
     )
   }
 
-  /// The log lines within the story's span, without the frames of stack traces.
+  /// The log lines from the part of the run that the report covers, without the frames of stack traces.
   private var lines: [Line] {
     let span: ClosedRange<Moment> = span
     return run.capture.lines.filter {
@@ -45,8 +45,9 @@ extension ServerStory {
     }
   }
 
-  /// The servers' log lines about the datum, the last first; without a datum, those about what a test's assertion
-  /// names.
+  /// The timeline entries for server log lines that mention the value which the violation is about, the last first.
+  ///
+  /// Without such a value, they are for the lines that mention what a failed test's assertion names.
   var datumLogSteps: [Step] {
     guard let datum = trail?.datum else {
       return lines.filter { run.isServer($0.node) && clue?.name.isIn($0.text) == true }.map {
@@ -60,8 +61,10 @@ extension ServerStory {
     }.map { step($0) }
   }
 
-  /// For each group of `turningPointPhrases`, the first matching line after the named faults, preferably from the
-  /// datum's server.
+  /// The timeline entries for log lines that report a rollback, a failover or a recovery after the suspected faults.
+  ///
+  /// For each group of `turningPointPhrases` the first matching line is taken, preferably from the server that received
+  /// the value which the violation is about.
   var turningPointSteps: [Step] {
     guard let start = named.map(\.impact.moment).min(), !failure.isLiveness else { return [] }
     let last: Moment = named.map(\.impact.moment).max() ?? start
@@ -82,7 +85,8 @@ extension ServerStory {
     }
   }
 
-  /// The distinct logged errors, taken alternately from those after the deciding fault and those before the failure.
+  /// The timeline entries for distinct logged errors, taken alternately from just after the main suspected fault and
+  /// from just before the failure.
   ///
   /// Warnings count too, unless the same warning was logged during the boot.
   var errorSteps: [Step] {
@@ -113,7 +117,8 @@ extension ServerStory {
     }
   }
 
-  /// The distinct errors that the failing and the struck nodes logged soon after the deciding fault.
+  /// The distinct errors logged soon after the main suspected fault, by the failing nodes and the nodes that it
+  /// affected.
   private func errors(afterFaultIn all: [Line]) -> [Line] {
     guard let impact = named.first?.impact else { return [] }
     let flow: CapturedFlow? = shownHit(of: impact)?.flow.map { run.capture.flows[$0] }
@@ -134,7 +139,7 @@ extension ServerStory {
 
   /// The distinct errors that the failing nodes and the servers logged before the failure, the last first.
   ///
-  /// There are none for a lost datum, since it is not known when it was lost.
+  /// There are none if the violation is about a lost value, since it is not known when the value was lost.
   private func errors(beforeFailureIn all: [Line]) -> [Line] {
     guard trail == nil || failure.isLiveness else { return [] }
     let isOwnOnly: Bool = failure.isLiveness || failure.nodes.contains(where: run.isServer)
@@ -166,12 +171,12 @@ extension RunCapture.Line {
   /// How far into a line its timestamp is looked for; a later time of day is part of the message.
   private static let timestampReach: Int = 80
 
-  /// A key that the repeats of one error on one node share.
+  /// The line's node and its text with the variable parts masked, which all repeats of one error on one node share.
   fileprivate var shape: String {
     "\(node) \(Highlights.template(of: String(text.prefix(ServerStory.lineLength))))"
   }
 
-  /// The line without its leading timestamp, since a step has a time of its own.
+  /// The line without its leading timestamp, since a timeline entry has a time of its own.
   fileprivate var message: String {
     guard
       let stamp = text.prefix(Self.timestampReach).firstMatch(

@@ -1,22 +1,22 @@
 import OrreryCapture
 
-/// Which steps a story prefers when it has no room for all.
+/// Which entries the timeline of a failure report prefers when it has no room for all.
 extension ServerStory {
-  /// The first steps of one kind, up to a limit.
+  /// The candidate timeline entries of one kind, with a limit on how many of the first are taken.
   private struct Quota {
     let steps: [Step]
     let most: Int
 
     init(_ steps: [Step], atMost most: Int) { (self.steps, self.most) = (steps, most) }
 
-    /// Takes every step of a kind.
+    /// Creates a quota that admits all of the given entries.
     init(all steps: [Step]) { self.init(steps, atMost: steps.count) }
   }
 
-  /// All steps that compete for the room in a story, the most wanted first; a step may occur twice.
+  /// All candidate entries for the report's timeline, the most wanted first; an entry may occur twice.
   ///
-  /// The steps are dealt in two rounds. In the first, each kind gets a small quota, so that no kind can crowd out the
-  /// others. The second round fills what room is left. The numbers are editorial: a higher quota tells more of one
+  /// The entries are ranked in two rounds. In the first, each kind gets a small quota, so that no kind can crowd out
+  /// the others. The second round fills what room is left. The numbers are editorial: a higher quota tells more of one
   /// kind, and takes room from the kinds after it.
   var rankedSteps: [Step] {
     let datumPath: [Step] = trail.map(steps) ?? []

@@ -7,14 +7,14 @@ import OrreryCapture
 import ProtocolKit
 import Simulation
 
-/// The steps about the messages and disk writes that carried a datum.
+/// The timeline entries about the messages and disk writes that carried the value which the violation is about.
 extension ServerStory {
   /// A message that is read more than this long after it was sent has that delay stated; a healthy link is faster.
   private static let lateRead: Nanoseconds = .milliseconds(50)
-  /// How many of the unread messages, of the last messages and of the first messages are ranked before the others.
+  /// How many of the unread, the last and the first messages that carried the tracked value rank before the others.
   private static let preferredMessages: Int = 2
 
-  /// The steps of a datum's trail, the most telling first: lost writes and unread messages come before the rest.
+  /// The timeline entries for a written value's path through the servers, with lost writes and unread messages first.
   func steps(of trail: DatumTrail) -> [Step] {
     let arrival: Step = (
       trail.service.lowerBound, "\(NodeID(trail.server)) receives \(trail.datum.name)"
@@ -38,7 +38,7 @@ extension ServerStory {
     }
   }
 
-  /// A clause about one message of the trail, which says if it was read late or never.
+  /// A clause about one message that carried the tracked value, which says if the message was read late or never.
   private func words(for message: CapturedMessage, on trail: DatumTrail) -> String {
     let (sender, quoted): (NodeID, String) = (
       NodeID(message.sender), message.quoted(to: QuoteLength.inSentence)
@@ -65,7 +65,8 @@ extension ServerStory {
     return "\(head), which \(recipient) reads only at \(time(received))\(reason)"
   }
 
-  /// A step for one write of the trail, and a second one if a fault, a truncation or a removal later destroyed it.
+  /// A timeline entry for one disk write of the tracked value, and another if a fault, a truncation or a removal later
+  /// destroyed that copy.
   private func steps(of copy: DatumTrail.Write, on trail: DatumTrail) -> [Step] {
     let (node, write): (NodeID, CapturedDisk.Write) = (NodeID(copy.node), copy.write)
     let what: String =
@@ -101,7 +102,7 @@ extension ServerStory {
       + steps.filter { span.contains($0.moment) }
   }
 
-  /// The changes to the files of the trail that the next power loss undid.
+  /// The timeline entries for what the next power loss undid in each file to which the tracked value was written.
   private func powerLosses(on trail: DatumTrail) -> [Step] {
     trail.writes.flatMap { node, write, _ -> [Step] in
       let loss = run.capture.disk(of: node).powerLosses.first { write.moment < $0.moment }
@@ -114,7 +115,7 @@ extension ServerStory {
     }
   }
 
-  /// Steps which say that the server acknowledged the datum without writing to its disk, and then lost its memory.
+  /// The timeline entries for a server that acknowledged the tracked value without a disk write, and then went down.
   private func unwrittenAcknowledgement(on trail: DatumTrail) -> [Step] {
     let disk: CapturedDisk = run.capture.disk(of: trail.server)
     guard trail.datum.call.hasSucceeded, !trail.service.isPoint, !disk.hasMappings,
@@ -132,7 +133,7 @@ extension ServerStory {
     return [reply, (end, "\(node) loses what it has only in memory\(last ?? "")")]
   }
 
-  /// Sentences that help to weigh the steps: which of them are guesses, and what the capture lacks.
+  /// Notes that help to weigh the timeline: which entries are guesses, and what the recording of the run lacks.
   var remarks: [String] {
     if let overflow = run.capture.overflow, overflow < span.upperBound {
       return [
@@ -154,7 +155,7 @@ extension ServerStory {
     }
   }
 
-  /// A clause that says why the server which answered the last operation may not have had the datum.
+  /// A clause that says why the server which answered the last operation may not have had the tracked value.
   private func reader(on trail: DatumTrail) -> String? {
     let culprit: CapturedRun.Call? = run.record.evidence?.explanation.map {
       run.calls[$0.operation.position]

@@ -8,38 +8,42 @@ import ProtocolKit
 import Simulation
 import Terminal
 
-/// The analysis behind a story of real servers, from which its steps, its cause and its mechanism are made.
+/// The analysis behind a story: the report that explains a failing run of real servers.
 ///
-/// It begins at the failure, and follows that back through connections, processes and files to the faults that affected
-/// them.
+/// It yields the report's timeline (`steps`), its verdict on the faults (`cause`), and the observations that connect
+/// fault and failure (`mechanism`). It begins at the failure, and follows that back through connections, processes and
+/// files to the faults that affected them.
 struct ServerStory {
   /// A leader that is reported within this time of the start was elected during the boot.
   private static let firstInstant: Nanoseconds = .microseconds(1)
-  /// How many changes of leader before the deciding fault are told.
+  /// How many changes of leader before the main suspected fault are reported.
   private static let earlierLeaderChanges: Int = 2
   /// How many of the last requests of a pipeline are quoted; they usually commit or acknowledge it.
   private static let pipelineEnd: Int = 2
 
-  /// Something that happened at a moment, as a clause without a full stop.
+  /// An entry of the report's timeline: a moment, and what happened then as a clause without a full stop.
   typealias Step = (moment: Moment, text: String)
 
-  /// How many failed exchanges are traced back to faults.
+  /// How many failed requests or connections are traced back to faults.
   ///
   /// Each takes a pass over all faults, and a retry loop has thousands.
   static let mostTracedExchanges: Int = 32
-  /// How many of an operation's last requests may become steps.
+  /// How many of an operation's last requests may appear in the timeline.
   private static let mostRequests: Int = 8
-  /// The most steps of a story, which keeps it to about a screen.
+  /// The most entries of the report's timeline, which keeps it to about a screen.
   ///
-  /// Only the named faults and the operations that show the violation may exceed this limit.
+  /// Only the blamed or suspected faults and the operations that show the violation may exceed this limit.
   private static let mostSteps: Int = 15
 
   @Boxed private(set) var run: CapturedRun
   /// The operations that show the violation, in the order of the history.
   let calls: [CapturedRun.Call]
-  /// The path of the value that the finding is about; nil if there is no such value, or the capture is incomplete.
+  /// The messages and disk writes that carried the value which the violation is about, such as a lost write.
+  ///
+  /// It is nil if there is no such value, or the recording of the run is incomplete.
   @Boxed private(set) var trail: DatumTrail?
-  /// What the assertion of a failed test names, if requests mention it too.
+  /// The item that a failed test's assertion names, such as `order 7`, with the requests that mention it; nil if none
+  /// do.
   let clue: TestClue?
   /// When the violation showed.
   let end: Moment
@@ -48,9 +52,9 @@ struct ServerStory {
   let impacts: [Impact]
   /// All faults of the run, with the names, such as `F1`, that the story gives some of them.
   var faults: StoryFaults
-  /// The faults that the story names, the deciding one first.
+  /// The faults that the report blames or suspects; the first is the main suspect, also called the deciding fault.
   var named: [Suspect] = []
-  /// The result of the reruns that searched for the deciding fault; nil if that search was not made.
+  /// The result of the reruns that searched for the fault which caused the failure; nil if that search was not made.
   @Boxed var check: FaultCheck?
   /// The unit in which the story writes times; set it to that of the diagram before asking for any text.
   var scale: TimeScale = TimeScale(upTo: 0)
@@ -93,7 +97,7 @@ struct ServerStory {
     scale.time(moment.instant.nanosecondsSinceStart)
   }
 
-  /// The steps of the story in order of time; all that is told about one event makes one step.
+  /// The report's timeline in order of time; all that is told about one simulation event is merged into one entry.
   var steps: [Story.Step] {
     var chosen: [Step] = (faultSteps + calls.flatMap(steps)).filter { $0.moment.event > 0 }
     var events: Set<Int> = Set(chosen.map(\.moment.event))
@@ -114,7 +118,7 @@ struct ServerStory {
     }
   }
 
-  /// The invocation of an operation, the simulation's remarks about its client meanwhile, and its completion.
+  /// The timeline entries for an operation: its invocation, the simulator's notes on its client, and its completion.
   private func steps(of call: CapturedRun.Call) -> [Step] {
     let node: NodeID = NodeID(call.node)
     guard !run.isServer(call.node) else {
@@ -136,7 +140,10 @@ struct ServerStory {
     return steps + [(end, "\(node) \(result)")]
   }
 
-  /// The requests of an operation: first the one with the datum and those that failed, then the others from the last.
+  /// The timeline entries for an operation's requests, the most relevant first.
+  ///
+  /// The request with the value that the violation is about and the failed requests come first, then the others from
+  /// the last backwards.
   func trafficSteps(of call: CapturedRun.Call) -> [Step] {
     var traffic: ArraySlice<CapturedMessage> = run.traffic(of: call)
     if let datum = trail?.datum, datum.call.id == call.id, !datum.hasOnlyDigits {
@@ -164,7 +171,10 @@ struct ServerStory {
     "\(NodeID(request.sender)) sends \(request.address) \(request.exchange(to: QuoteLength.full))"
   }
 
-  /// Who leads each role when the story begins, then the first change after the deciding fault and the last before it.
+  /// The timeline entries about leadership.
+  ///
+  /// They say who leads each group of nodes when the reported period begins, then give the first change after the main
+  /// suspected fault and the last changes before it.
   var leaderSteps: [Step] {
     let span: ClosedRange<Moment> = span
     var (before, within): (SortedMap<String, Step>, [Step]) = (SortedMap(), [])

@@ -4,7 +4,7 @@ import OrreryCapture
 import ProtocolKit
 import Reporting
 
-/// Puts into words which stalls of threads a failure needs, as a `StallCheck` has found them.
+/// Puts into words which of the injected thread stalls a failure needs, as a `StallCheck` has found them.
 struct StallVerdict {
   /// At most this many stalls are described, the longest ones, since each takes about two lines.
   private static let mostNamed: Int = 4
@@ -12,10 +12,10 @@ struct StallVerdict {
   /// All stalls of the failing run, in order.
   private let all: [CapturedStall]
   private let check: StallCheck<CapturedStall>
-  /// The stalls that are described, in order, as the last failing rerun had them.
+  /// The stalls that the report describes, in order of time, as they occurred in the last failing rerun.
   private let named: [CapturedStall]
 
-  /// Shrinks the stalls of a run; returns nil if no rerun was made, so that there is nothing to say.
+  /// Minimises a run's thread stalls by reruns; returns nil if no rerun was made, so that there is nothing to say.
   init?(of stalls: [CapturedStall], by rerun: StallCheck<CapturedStall>.Rerun) {
     all = stalls
     check = StallCheck(of: stalls, orderedBy: { $0.length < $1.length }, by: rerun)
@@ -23,7 +23,7 @@ struct StallVerdict {
     named = check.kept.suffix(Self.mostNamed).sorted { $0.moment < $1.moment }
   }
 
-  /// The verdict about the faults of a story, followed by the verdict about its stalls.
+  /// Returns a report's conclusion about its faults, extended by the conclusion about the thread stalls.
   func adding(to faults: Story.Cause?) -> Story.Cause {
     var cause: Story.Cause =
       faults ?? Story.Cause(fault: nil, is_needed: false, reruns: 0, text: "")
@@ -34,7 +34,7 @@ struct StallVerdict {
     return cause
   }
 
-  /// The steps of a story with one more for each described stall, which comes before the other step of its event.
+  /// Returns a report's timeline with an entry added for each described stall, ahead of any entry for the same event.
   func adding(to steps: [Story.Step]) -> [Story.Step] {
     let stalls: [Story.Step] = all.filter { stall in named.contains { $0.key == stall.key } }.map {
       Story.Step(
@@ -64,7 +64,7 @@ struct StallVerdict {
 }
 
 extension CapturedStall {
-  /// A clause that says which thread was held where and for how long, and what other threads ran meanwhile.
+  /// A clause that says which thread was stalled where and for how long, and what other threads ran meanwhile.
   fileprivate var words: String {
     let microsecond: Int64 = Nanoseconds.microseconds(1).count
     let millisecond: Int64 = Nanoseconds.milliseconds(1).count

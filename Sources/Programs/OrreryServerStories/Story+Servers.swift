@@ -5,7 +5,7 @@ package import OrreryCapture
 package import Reporting
 
 extension Story {
-  /// Tells the story of a failing run of real servers, from its events and what its programs sent, wrote and logged.
+  /// Builds the report on a failing run of real servers, from its events and what its programs sent, wrote and logged.
   ///
   /// This is the module's entry point. It tests the cause by `reruns` as far as `budget` allows, and a run with many
   /// system calls gets fewer of them. Returns nil if nothing is violated.
@@ -53,7 +53,8 @@ extension ServerStory {
     )
   }
 
-  /// A row of the clients' table, with its request in the workload's terms if that is about locks, jobs or leaders.
+  /// Returns a row of the report's table of operations, reworded in the workload's terms if it is about locks, jobs or
+  /// leaders.
   fileprivate func labelling(_ seen: Story.Observation, of operation: OperationID)
     -> Story.Observation
   {

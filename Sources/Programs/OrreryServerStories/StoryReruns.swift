@@ -2,13 +2,13 @@ package import Determinism
 package import Exploration
 package import OrreryCapture
 
-/// The ways in which a story can repeat its run with changes.
+/// The functions by which a failure report repeats its run with changes, to test what caused the failure.
 ///
-/// The command supplies them, since it owns the processes.
+/// The command-line layer supplies them, since it owns the processes.
 ///
 /// Each function returns nil if it cannot give an answer, which is what the defaults do.
 package struct StoryReruns {
-  /// Runs an ablation of the faults from an instant on.
+  /// Tests which of the faults from an instant on the failure needs, by rerunning without them.
   package var ablation: (_ since: Instant) -> Ablation? = { _ in nil }
   /// Reruns the seed without some faults.
   package var omittingFaults: FaultCheck.Rerun = { _ in nil }
@@ -17,7 +17,7 @@ package struct StoryReruns {
 
   package init() {}
 
-  /// These reruns, each kind of which returns nil once it has been used as often as a budget allows.
+  /// A copy of these functions, each of which returns nil once it has been called as often as `budget` allows.
   func limited(to budget: RerunBudget) -> StoryReruns {
     var limited: StoryReruns = StoryReruns()
     if budget.isThorough { limited.ablation = ablation }

@@ -16,14 +16,14 @@ struct Suspect {
   var isNeeded: Bool = false
 }
 
-/// Which faults are suspected, by the links that the capture shows between them and the failure.
+/// Which faults are suspected, by the links that the recorded traffic and writes show between them and the failure.
 extension ServerStory {
   /// A fault that ended at most this long before another began counts as still in effect, since plans chain faults.
   private static let handoverTolerance: Nanoseconds = .milliseconds(1)
-  /// How many faults are suspected only because they could have undone the requests that an assertion names.
+  /// How many faults are suspected only because they could have undone requests about what a failed assertion names.
   private static let mostUndoers: Int = 2
-  /// How many of the first operations count as signs that the datum still existed, such as a job's submission and
-  /// start.
+  /// How many of the first operations count as signs that the tracked value still existed, such as a job's submission
+  /// and start.
   private static let firstSigns: Int = 2
 
   /// All suspected faults, each once and the likeliest first.
@@ -42,9 +42,10 @@ extension ServerStory {
       .filter { known.insert($0.impact.entry).inserted }
   }
 
-  /// The earlier faults that may have contributed to the deciding one.
+  /// The earlier faults that may have helped `deciding`, the fault that is blamed, to cause the failure.
   ///
-  /// They were still in effect when it struck, or had moved a host name after the datum's server received the datum.
+  /// They were still in effect when it struck, or had pointed a host name elsewhere after a server received the value
+  /// that the violation is about.
   func companions(of deciding: Impact) -> [Suspect] {
     let nodes: [Int] = deciding.nodes + failure.nodes + [trail?.server].compactMap(\.self)
     return earlier.reversed().filter { $0.moment < deciding.moment && !$0.isOfClock }.compactMap {
@@ -60,10 +61,10 @@ extension ServerStory {
     }
   }
 
-  /// The faults that struck before the violation showed.
+  /// The faults that had an effect before the violation showed.
   var earlier: [Impact] { impacts.filter { $0.hasStruck && $0.moment <= end } }
 
-  /// The fault behind each of some failed exchanges, as a suspect with a given reason.
+  /// The likely cause of each given failed request or connection, as a suspect with the given reason.
   private func culprits(of failedExchanges: [FailedExchange], because reason: String) -> [Suspect] {
     let earlier: [Impact] = earlier
     return failedExchanges.compactMap { $0.culprit(among: earlier) }.map {
@@ -71,7 +72,7 @@ extension ServerStory {
     }
   }
 
-  /// The fault behind each of those messages whose exchange failed, as a suspect with a given reason.
+  /// The likely cause of each given message's failure, as a suspect with the given reason; sound messages yield none.
   private func culprits(of messages: [CapturedMessage], because reason: String) -> [Suspect] {
     culprits(of: messages.compactMap { FailedExchange($0, in: run) }, because: reason)
   }
@@ -124,7 +125,8 @@ extension ServerStory {
       }
   }
 
-  /// The faults that broke the datum's path by losing a write or a message, or by ending a process that had the datum.
+  /// The faults that may have lost the value which the violation is about, by undoing a write, blocking a message, or
+  /// ending a process that had the value.
   private var ofTrail: [Suspect] {
     guard let trail else { return [] }
     let name: String = trail.datum.name
@@ -198,8 +200,8 @@ extension ServerStory {
 
   /// The faults behind the failing nodes' failed requests.
   ///
-  /// A liveness failure begins with its first failed request, so that one ranks first. Any other failure follows its
-  /// last.
+  /// A liveness failure begins with its first failed request, so that one ranks first. For any other failure the last
+  /// failed request ranks first.
   private var ofFailedExchanges: [Suspect] {
     let which: String =
       failure.isLiveness

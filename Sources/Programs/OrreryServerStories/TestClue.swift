@@ -3,9 +3,9 @@ import OrreryCapture
 
 /// What the assertion of a failed test names, such as `order 7`, and the requests that name it too.
 struct TestClue {
-  /// Shorter words before a number, such as `is` or `to`, name nothing.
+  /// The fewest letters of a word that can name an item with the number after it; `is` or `to` name nothing.
   private static let shortestWord: Int = 3
-  /// Two attempts that the server read suffice to show that a request was repeated.
+  /// How many attempts of one request are kept among those that the server read; two show that it was repeated.
   private static let attemptsShown: Int = 2
   /// How many requests are kept, half from the beginning and half from the end; a story has room for no more.
   private static let mostRequests: Int = 12
