@@ -5,11 +5,11 @@ import OrreryCapture
 import ProtocolKit
 import Simulation
 
-/// What a failing node does with its connections after the fault, and what it no longer does.
+/// Reports what a failing node does with its connections after the fault, and what it stops doing.
 struct ClientConduct: Mechanism {
   /// For how many failing servers the last requests are listed.
   private static let mostNodes: Int = 2
-  /// How many requests are listed below one fact.
+  /// How many requests are listed as evidence below one observation.
   private static let mostExamples: Int = 3
   /// How many different replies to a reconnecting client are listed.
   private static let mostGreetings: Int = 2
@@ -49,7 +49,7 @@ struct ClientConduct: Mechanism {
       .compactMap(\.self)
   }
 
-  /// When the trouble began: at the deciding fault, or else at the last success.
+  /// When the trouble began: at the main suspected fault, or else at the last successful operation.
   private var onset: Moment {
     story.named.first?.impact.moment ?? story.failure.lastSuccess?.begins ?? .boot
   }
@@ -69,7 +69,7 @@ struct ClientConduct: Mechanism {
     flow.history.end?.moment ?? end >= end && end.instant <= run.life(of: flow).upperBound
   }
 
-  /// The fact that a node subscribed on a connection that has since ended, and never subscribed again.
+  /// The observation that a node subscribed on a connection that has since ended, and never subscribed again.
   private func lostSubscription(of node: Int) -> Story.Link? {
     let all: [CapturedMessage] = run.requests[node].filter { request in
       request.sent < end && Self.subscriptions.contains(request.operation?.lowercased() ?? "")
@@ -96,7 +96,7 @@ struct ClientConduct: Mechanism {
       ] + greetings)
   }
 
-  /// The fact that a running server has stopped listening on a port that it once served.
+  /// The observation that a running server has stopped listening on a port that it once served.
   private func closedPort(of node: Int) -> Story.Link? {
     guard let state = run.capture.states.last(where: { $0.node == node && $0.moment < end }),
       state.state == .ready
@@ -123,7 +123,7 @@ struct ClientConduct: Mechanism {
     return nil
   }
 
-  /// The fact of whether a node reconnects after the fault, with the last requests on its connections.
+  /// An observation on whether a node reconnects after the fault, with the last requests on its connections.
   private func connections(of node: Int) -> Story.Link? {
     let all: [CapturedFlow] = flows(of: node)
     guard let newest = all.last else { return nil }
@@ -161,7 +161,7 @@ struct ClientConduct: Mechanism {
       events: lines.sorted { $0.moment < $1.moment }.suffix(Self.mostExamples))
   }
 
-  /// The last request on a connection, and what became of that connection.
+  /// A timeline entry for the last request on a connection, and for what became of that connection.
   private func lastWords(on flow: CapturedFlow) -> Step? {
     guard
       let last = run.messages(on: flow).last(where: {
@@ -177,9 +177,9 @@ struct ClientConduct: Mechanism {
     return (last.sent, "\(last.exchange(to: QuoteLength.inSentence)); \(fate)")
   }
 
-  /// For a leak of sockets, how many of a node's connections each kind of fault broke.
+  /// For a leak of sockets, an observation on how many of a node's connections each kind of fault broke.
   ///
-  /// A leak adds up over many faults, of which the deciding one only crosses the threshold.
+  /// A leak adds up over many faults, of which the blamed one only crosses the threshold.
   private func breakages(of node: Int) -> Story.Link? {
     let earlier: [Impact] = story.earlier
     let causes: [[Impact]] = story.failure.failedExchanges.grouped { $0.flow.number }.suffix(
@@ -194,7 +194,7 @@ struct ClientConduct: Mechanism {
     )
   }
 
-  /// The fact that a node keeps repeating some requests once all faults are over.
+  /// The observation that a node keeps repeating some requests once all faults are over.
   private func routine(of node: Int) -> Story.Link? {
     let calm: Instant = story.earlier.map(\.period.upperBound).filter { $0 < end.instant }
       .reduce(story.failure.period.lowerBound, max)
@@ -210,7 +210,7 @@ struct ClientConduct: Mechanism {
       })
   }
 
-  /// The last distinct requests that a server sent to others before it exited or acted wrongly, with their replies.
+  /// An observation that lists a server's last distinct requests before it exited or acted wrongly, with their replies.
   private func lastExchanges(of node: Int) -> Story.Link? {
     let end: Moment =
       story.failure.isLiveness ? end : story.calls.last { $0.node == node }?.begins ?? story.end

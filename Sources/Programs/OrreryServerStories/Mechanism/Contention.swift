@@ -10,15 +10,15 @@ import ProtocolKit
 struct Contention: Mechanism {
   /// How many characters of a key's end are quoted; a lock's znode ends in its sequence number.
   private static let nameLength: Int = 24
-  /// How many requests are listed below the fact.
+  /// How many requests are listed as evidence below the description of the waits.
   private static let mostEvents: Int = 8
-  /// A test that fails this long after its last watch has probably timed out waiting.
+  /// How long after setting its last watch on a key a test must fail to count as having timed out waiting.
   private static let longWatch: Nanoseconds = .seconds(10)
-  /// A listing counts as polling only if it is among this many of a client's last requests.
+  /// Among how many of a client's last requests a listing of a lock's znodes must be to count as polling for the lock.
   private static let recentRequests: Int = 8
-  /// How many further requests of the holder are shown, to reveal why it does not release.
+  /// How many further requests of the lock's holder are shown, to reveal why it does not release the lock.
   private static let ownerRequests: Int = 5
-  /// How many waits are followed from one client to the next; the fact names each in one sentence.
+  /// How long a chain of clients that wait for one another is followed; one sentence has to name them all.
   private static let longestChain: Int = 4
 
   let story: ServerStory
@@ -100,7 +100,7 @@ struct Contention: Mechanism {
     }
   }
 
-  /// The next requests of the client that holds what the others wait on.
+  /// The timeline entries for the next requests of the client that holds what the others wait on.
   private func followUp(of origin: CapturedMessage) -> [Step] {
     run.requests[origin.sender].lazy.filter { origin.sent < $0.sent }.prefix(Self.ownerRequests)
       .map { ($0.sent, story.words(for: $0)) }

@@ -5,28 +5,30 @@ import Histories
 import OrreryCapture
 import ProtocolKit
 
-/// Lists the stages that a lost or duplicated job or message went through, and compares them with those of healthy
-/// ones.
+/// Traces a lost or duplicated job or message through the system, and compares its path with those of healthy ones.
+///
+/// A path is a series of stages: the messages that carried the item, and the workers' reports about it.
 struct DatumCourse: Mechanism {
-  /// How many missing stages, unusual stages, acknowledgements or requests after a restart are taken.
+  /// How many examples of one kind are taken: missing or unusual stages, acknowledgements, or requests after a restart.
   private static let mostExamples: Int = 3
-  /// Data that were written less than this long before the lost one may have shared its fate, so they are compared
-  /// last.
-  private static let healthyDistance: Nanoseconds = .seconds(1)
-  /// How many of the first stages, and of the first repeats of one stage, are kept.
+  /// How long before the lost item another must have been written to be preferred as a healthy example.
   ///
-  /// Two show that it repeats.
+  /// Items that were written closer to it may have shared its fate, so they are compared last.
+  private static let healthyDistance: Nanoseconds = .seconds(1)
+  /// How many of the first stages of an item's path, and of the first repeats of one stage, are kept.
+  ///
+  /// Two show that a stage repeats.
   private static let firstStages: Int = 2
-  /// How many reports are preferred: a start and an end for each of two executions.
+  /// How many of the workers' reports on a job are listed first: a start and an end for each of two executions.
   private static let mostReports: Int = 4
   /// How many further commands of a pipeline are named.
   private static let mostPipelined: Int = 4
   /// How many of a restarted worker's first messages count as its recovery.
   private static let messagesAfterRestart: Int = 50
 
-  /// One thing that happened to a datum: a message carried it, or a worker reported on it.
+  /// One thing that happened to a job or queued item: a network message carried it, or a worker reported on it.
   private struct Stage {
-    /// A key that is equal for the same stage of another datum.
+    /// A key that is equal for the corresponding stage of another job or queued item.
     let kind: String
     let node: Int
     let moment: Moment
@@ -35,15 +37,15 @@ struct DatumCourse: Mechanism {
     let isReport: Bool
     /// The first words of the stage's message, which stand for it in a pipeline; empty for a report.
     var shape: String = ""
-    /// The parts of the stage's messages that the story quotes.
+    /// The parts of this stage's network messages that the failure report quotes.
     var quotes: [String] = []
   }
 
-  /// How many healthy data are compared.
+  /// How many healthy jobs or queued items the lost or duplicated one is compared with.
   ///
   /// A stage counts as usual only if all of them went through it.
   private static let neighbours: Int = 3
-  /// How many stages are listed.
+  /// How many stages (messages and worker reports) of the item's path are listed.
   private static let mostLines: Int = 8
   /// How soon a consumer acknowledges a delivery, if it does not wait for its work to finish.
   private static let prompt: Nanoseconds = .milliseconds(100)
@@ -80,7 +82,7 @@ struct DatumCourse: Mechanism {
     return [course] + contrast + followUp(of: datum, after: last)
   }
 
-  /// The data nearest to an operation whose writes succeeded and which, if they are jobs, ran exactly once.
+  /// Healthy items to compare with: those written successfully near `call` which, if they are jobs, ran exactly once.
   private func healthy(near call: CapturedRun.Call) -> [Datum] {
     var reports: [Value: [String]] = [:]
     for report in run.calls where run.isServer(report.node) {
@@ -101,7 +103,7 @@ struct DatumCourse: Mechanism {
       .compactMap { Datum(writtenBy: $0, in: run) }
   }
 
-  /// Everything that happened to a datum, in order.
+  /// The messages that carried a job or queued item and the workers' reports on it, in order of time.
   private func stages(of datum: Datum) -> [Stage] {
     let carriers: [CapturedMessage] = run.capture.messages.filter {
       datum.call.begins < $0.sent && ($0 === datum.carrier || datum.isIn($0))
@@ -139,9 +141,9 @@ struct DatumCourse: Mechanism {
       .prefix(Self.mostExamples).prefix { $0.shape != message.shape }.map(\.self)
   }
 
-  /// The stages to list, with one line for a pipeline.
+  /// The timeline entries for the most telling stages of an item's path, with one entry for pipelined requests.
   ///
-  /// Reports, the first and last stages and unusual ones are preferred.
+  /// Workers' reports, the first and last stages, and stages that are not among the `usual` ones are preferred.
   private func lines(of stages: [Stage], beside usual: [Stage]) -> [Step] {
     let isUsual = { (stage: Stage) -> Bool in usual.contains { $0.kind == stage.kind } }
     let folded: [Stage] = stages.grouped { "\($0.kind) \($0.node)" }.flatMap {
@@ -166,7 +168,8 @@ struct DatumCourse: Mechanism {
     }
   }
 
-  /// A step for the deciding fault, to be listed among the stages.
+  /// A timeline entry for the main suspected fault, to be listed within the item's path; empty if there is no such
+  /// fault.
   private var faults: [Step] {
     story.named.prefix(1).map(\.impact).map { impact in
       let nodes: [String] = impact.isOfConnections ? [] : impact.nodes.map { "\(NodeID($0))" }
@@ -179,7 +182,7 @@ struct DatumCourse: Mechanism {
     }
   }
 
-  /// The fact that the workers went on to finish later jobs without the lost one, even after a restart.
+  /// The observation that the workers went on to finish later jobs without the lost one, even after a restart.
   private func followUp(of datum: Datum, after last: Stage) -> [Story.Link] {
     guard datum.call.function == "submit" else { return [] }
     let since: Moment = max(last.moment, story.named.first?.impact.moment ?? last.moment)
@@ -205,7 +208,7 @@ struct DatumCourse: Mechanism {
     ]
   }
 
-  /// What the story quotes of a message and of the other half of its exchange.
+  /// The text that the failure report quotes of a message and of its request or reply.
   private func quotes(of message: CapturedMessage) -> [String] {
     guard message.request == nil else {
       return [
@@ -220,7 +223,8 @@ struct DatumCourse: Mechanism {
     ]
   }
 
-  /// A clause about a reply, for a step at its own time, since a blocking pop is answered long after it was sent.
+  /// A clause about a reply, to be listed at the reply's own time, since a blocking pop is answered long after it is
+  /// sent.
   private func words(forReply reply: CapturedMessage) -> String {
     "\(NodeID(reply.sender)) answers \(reply.initiative.quoted(to: QuoteLength.beforeReply)) of \(reply.address) with "
       + reply.quoted(to: QuoteLength.listed)

@@ -60,7 +60,7 @@ struct FileActivity {
     return true
   }
 
-  /// What the program does, followed by a mark if a power loss undid it.
+  /// The activity in words, followed by `[LOST]` or `[TORN: ...]` if a power loss undid all or part of it.
   var words: String { action + fate }
 
   /// What the program does, as a clause without a subject.
@@ -99,7 +99,7 @@ struct FileActivity {
     return "writes \(size) to \(operations[0].name)\(way) \(location)\(sync)"
   }
 
-  /// The mark for an activity that a power loss undid wholly or in part; empty otherwise.
+  /// The suffix `[LOST]` or `[TORN: ...]` for an activity that a power loss undid wholly or in part; empty otherwise.
   private var fate: String {
     let losses: [Int] = operations.compactMap { $0.loss?.bytes }
     guard !losses.isEmpty else { return "" }

@@ -9,19 +9,21 @@ import Simulation
 ///
 /// A durability bug is a wrong order: something is relied on, overwritten or removed before something else is synced.
 struct FileDamage: Mechanism {
-  /// How many of the last harmed operations are checked for remains; each check scans the later operations.
+  /// How many of the last failed or undone file operations are checked for leaving a partial write or a hole.
+  ///
+  /// Each check scans the later operations.
   private static let mostHarmed: Int = 64
-  /// How many operations beside a fault are merged into activities, of which only a few are listed.
+  /// How many file operations before or after a fault are summarised into lines, of which only a few are listed.
   private static let nearby: Int = 200
   /// How many operations after the damage are searched for further writes to the damaged file.
   private static let followingOperations: Int = 400
-  /// How many activities are listed between the first harmed operation and the power loss.
+  /// How many lines of file activity are listed between the first undone operation and the power loss.
   private static let mostActivities: Int = 9
-  /// How many activities are listed before a fault that undid nothing.
+  /// How many lines of file activity are listed before a fault that ended a process and undid nothing.
   private static let activitiesBeforeStop: Int = 5
-  /// How many damaged files, first activities, lost activities or activities after the fault are taken.
+  /// How many examples of one kind are taken: damaged files, or first, lost or later lines of file activity.
   private static let mostExamples: Int = 3
-  /// How many earlier activities, later changes to the damaged file, or restarts are added for context.
+  /// How many earlier lines of file activity, later changes to the damaged file, or restarts are added for context.
   private static let mostForContext: Int = 2
 
   typealias Operation = CapturedDisk.Operation
@@ -53,9 +55,9 @@ struct FileDamage: Mechanism {
       .grouped { $0 }.map { $0[0] }
   }
 
-  /// The file operations of a node that matter.
+  /// The file operations of a node that are relevant to the failure.
   ///
-  /// If the datum's write was lost, writes to other files are left out.
+  /// If the node lost its write of the value that the violation is about, writes to other files are left out.
   private func operations(of node: Int) -> [Operation] {
     let all: [Operation] = run.capture.disk(of: node).operations
     guard let trail = story.trail, trail.server == node, trail.hasLostWrite else { return all }
@@ -88,7 +90,8 @@ struct FileDamage: Mechanism {
       .sorted { $0.impact.moment < $1.impact.moment }
   }
 
-  /// The damage to report: that of the deciding fault, and earlier damage that its restart may merely have revealed.
+  /// The file damage to report: that of the main suspected fault, and earlier damage that the restart after that fault
+  /// may merely have revealed.
   private var chosen: [Damage] {
     guard let deciding = story.named.first?.impact else { return [] }
     let all: [Damage] = nodes.flatMap(damages)
@@ -127,7 +130,7 @@ struct FileDamage: Mechanism {
     }
   }
 
-  /// The fact about one fault's damage, with the file operations before, during and after it.
+  /// The observation about one fault's damage to files, with the file operations before, during and after it.
   private func link(about damage: Damage) -> Story.Link {
     let all: [Operation] = operations(of: damage.node)
     let (node, impact): (NodeID, Impact) = (NodeID(damage.node), damage.impact)
@@ -157,7 +160,8 @@ struct FileDamage: Mechanism {
       events: events + landmarks(of: damage.node, among: events))
   }
 
-  /// The activities to list out of many: the first and the last, then lost ones, then renames, removals and resizes.
+  /// The timeline entries for a selection of file activities: the first and the last, then lost ones, then renames,
+  /// removals and resizes.
   private func excerpt(of all: [FileActivity]) -> [Step] {
     let indices: [Int] = Array(all.indices)
     var ranked: [Int] = Array(indices.prefix(Self.mostExamples) + indices.suffix(1))
@@ -184,7 +188,7 @@ struct FileDamage: Mechanism {
     return "The \(noun) was not synced before the \(later), which survived. "
   }
 
-  /// For a fault that ended a process and undid nothing, the fact of what the process had just done to its files.
+  /// For a fault that ended a process and undid nothing, an observation on what the process had just done to its files.
   private var interruption: [Story.Link] {
     let isAboutWorkers: Bool =
       story.failure.isLiveness || story.trail?.datum.call.function == "submit"
@@ -209,7 +213,8 @@ struct FileDamage: Mechanism {
     ]
   }
 
-  /// Steps for orientation among file operations: the node's restarts, and its acknowledgement of the datum.
+  /// Timeline entries for orientation among file operations: the node's restarts, and its acknowledgement of the value
+  /// that the violation is about.
   private func landmarks(of node: Int, among events: [Step]) -> [Step] {
     guard let first = events.map(\.moment).min(), let last = events.map(\.moment).max() else {
       return []
@@ -223,7 +228,7 @@ struct FileDamage: Mechanism {
       }.prefix(Self.mostForContext).map { ($0.moment, "starts again") }
   }
 
-  /// The steps for some file operations.
+  /// The timeline entries for some file operations, with consecutive operations on one file merged.
   ///
   /// With `isAfterStop`, a loss is marked as the work of a later fault.
   private func lines(_ operations: ArraySlice<Operation>, isAfterStop: Bool = false) -> [Step] {

@@ -3,13 +3,13 @@ import Determinism
 import OrreryCapture
 import ProtocolKit
 
-/// Finds one kind of fact in a captured run that leads from the fault to the failure.
+/// Finds one kind of observation in a recorded run that helps to explain how a fault led to the failure.
 ///
-/// A fact says only what was observed. Often that is an absence, which no step can show: a request that is never
-/// repeated, or a sync that never comes.
+/// An observation (a `Story.Link`) states only what was recorded. Often that is an absence, which no entry of a
+/// timeline can show: a request that is never repeated, or a sync that never comes.
 protocol Mechanism {
   var story: ServerStory { get }
-  /// The facts of this kind that the run shows; empty if it shows none.
+  /// The observations of this kind that connect the fault to the failure; empty if the run shows none.
   var links: [Story.Link] { get }
 }
 
@@ -20,10 +20,10 @@ extension Mechanism {
 
   func time(_ moment: Moment) -> String { moment.event == 0 ? "the boot" : story.time(moment) }
 
-  /// What to call a fault: its name in the story, or else its kind.
+  /// What to call a fault: its label in the failure report, such as `F1`, or else its kind.
   func title(of impact: Impact) -> String { story.name(of: impact) ?? "a \(impact.kind)" }
 
-  /// Makes a fact from a clause and the events that show it; with events, the text ends in a colon.
+  /// Makes an observation from a clause and the events that show it; with events, the text ends in a colon.
   func link(_ text: String, events: [Step] = []) -> Story.Link {
     let sentence: String = StoryWords.sentence(text)
     return Story.Link(
@@ -37,12 +37,14 @@ extension Mechanism {
 }
 
 extension ServerStory {
-  /// How many facts a story shows.
+  /// The most observations that a failure report shows on how the fault led to the failure.
   ///
-  /// Each may take ten lines, and the earlier mechanisms are the more specific.
+  /// Each may take ten lines, and the ones that come first are the more specific.
   private static let mostLinks: Int = 4
 
-  /// The facts of the story's mechanism; empty if the capture is incomplete, since an absence then proves nothing.
+  /// The observations that explain how the fault led to the failure.
+  ///
+  /// There are none if the recording of the run is incomplete, since an absence then proves nothing.
   var mechanism: [Story.Link] {
     guard run.capture.overflow == nil else { return [] }
     let contention: Contention = Contention(story: self)
@@ -65,9 +67,9 @@ extension CapturedMessage {
 }
 
 extension String {
-  /// How many words make a shape: enough for a verb and its table or path, and few enough to leave out the data.
+  /// How many leading words identify a kind of message: enough for a verb and its table or path, but not for the data.
   private static let shapeWords: Int = 4
-  /// How many characters are searched for those words.
+  /// How many leading characters of a text are searched for the words of its `shape`.
   private static let shapeLength: Int = 120
 
   /// The first words of the text before any JSON, without those that contain digits.

@@ -14,7 +14,7 @@ struct Recovery: Mechanism {
   /// file.
   private typealias Rollback = (write: Write, undone: Write, copy: Write)
 
-  /// The sizes of a write that can restore a page.
+  /// The sizes, in bytes, of a write that may be restoring a page.
   ///
   /// Fewer bytes may be equal by chance, and no usual page is larger.
   private static let sizes: ClosedRange<Int> = 8...65_536
@@ -68,7 +68,7 @@ struct Recovery: Mechanism {
     }
   }
 
-  /// A step for each of the three writes of a rollback.
+  /// A timeline entry for each of the three writes of a rollback: saving the old bytes, changing and restoring them.
   private func steps(of rollback: Rollback) -> [Step] {
     let name: String = rollback.write.file.name
     return [
@@ -78,7 +78,9 @@ struct Recovery: Mechanism {
     ]
   }
 
-  /// The fact that the restarted server rolled back the datum's transaction, with the lost change that was its commit.
+  /// The observation that the restarted server rolled back the transaction that wrote the tracked value.
+  ///
+  /// It also names the lost file change that would have committed the transaction, if there is one.
   private func rollback(on trail: DatumTrail, after impact: Impact) -> Story.Link? {
     let disk: CapturedDisk = run.capture.disk(of: trail.server)
     guard
@@ -96,7 +98,8 @@ struct Recovery: Mechanism {
       events: steps(of: found))
   }
 
-  /// The fact that the restarted server resumed writing in the middle of its log, and so overwrote the datum.
+  /// The observation that the restarted server resumed writing in the middle of its log, and so overwrote the tracked
+  /// value.
   private func resumption(on trail: DatumTrail, after impact: Impact) -> Story.Link? {
     let disk: CapturedDisk = run.capture.disk(of: trail.server)
     let later: [Write] = followUp(of: impact, in: disk.writes).map { disk.writes[$0] }
@@ -144,7 +147,7 @@ struct Recovery: Mechanism {
     return appends * 2 > writes.count ? size : nil
   }
 
-  /// The fact that a power loss undid a rollback which the server had not synced.
+  /// The observation that a power loss undid a rollback which the server had not synced.
   private func lostRollback(by impact: Impact) -> Story.Link? {
     guard !story.failure.isLiveness else { return nil }
     for node in impact.nodes where run.isServer(node) {

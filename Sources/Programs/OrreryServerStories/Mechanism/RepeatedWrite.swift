@@ -11,7 +11,7 @@ struct RepeatedWrite {
   private static let mostRetried: Int = 64
   /// How many of the attempts before the first write are shown.
   private static let attemptsShown: Int = 3
-  /// How many of the server's requests up to the first write are shown; they have the check that should prevent a
+  /// How many of the server's requests up to the first write are shown; they include the check that should prevent a
   /// duplicate.
   private static let workBeforeFirst: Int = 4
   /// How many of the server's requests up to the second write are shown.

@@ -49,8 +49,9 @@ struct ReplicaReach: Mechanism {
     ]
   }
 
-  /// A clause about how far a replica can have got by `end`; `informed` is the earliest moment it can have had the
-  /// write.
+  /// A clause that says whether a replica can have received the write by `end`, and whether it can have synced it.
+  ///
+  /// `informed` is the earliest moment at which it can have had the write; nil if it cannot have had it.
   private func state(of node: Int, informed: Moment?, by end: Moment) -> String {
     guard let informed else { return "cannot have received it" }
     let operations: [CapturedDisk.Operation] = run.capture.disk(of: node).operations.filter {

@@ -5,7 +5,7 @@ import ProtocolKit
 
 /// Finds how a client mishandled a request that went wrong: it read the reply too late, or it sent the request again.
 struct RequestMishaps: Mechanism {
-  /// How many other operations must show their data as text before the lack of one means anything.
+  /// How many other operations must show their values as text in their requests before a missing value is reported.
   private static let comparedData: Int = 3
   /// How many of a test's last requests before the end of the fault may still have been under way.
   private static let recentRequests: Int = 16
@@ -18,7 +18,8 @@ struct RequestMishaps: Mechanism {
     [staleReply, repeatedWrite ?? retry ?? emptyRequest].compactMap(\.self)
   }
 
-  /// The fact that a driver gave up on a request, and read its reply during the next operation on the same connection.
+  /// The observation that a client gave up on a request, and read its reply during the next operation on that
+  /// connection.
   private var staleReply: Story.Link? {
     for node in story.failure.nodes where !run.isServer(node) {
       let calls: [CapturedRun.Call] = run.calls.filter { $0.node == node && $0.begins <= story.end }
@@ -47,7 +48,7 @@ struct RequestMishaps: Mechanism {
     return nil
   }
 
-  /// The fact that the acknowledged request of a lost datum lacks that datum, although other requests contain theirs.
+  /// The observation that the acknowledged request for a lost value lacks that value, while other requests have theirs.
   private var emptyRequest: Story.Link? {
     guard let datum = story.trail?.datum, !datum.isSpelled else { return nil }
     let others: [Datum] = run.calls.filter {
@@ -64,8 +65,9 @@ struct RequestMishaps: Mechanism {
           ? "" : ". It follows \(StoryWords.count(failed, noun: "other attempt")) to connect"))
   }
 
-  /// The fact that a retry made a server write twice; of several, the first whose second write followed the deciding
-  /// fault.
+  /// The observation that a retry made a server write twice.
+  ///
+  /// Of several such cases it reports the first whose second write followed the main suspected fault.
   private var repeatedWrite: Story.Link? {
     let start: Moment = story.named.first?.impact.moment ?? .boot
     guard let found = RepeatedWrite.all(in: story).first(where: { start < $0.write.sent })
@@ -77,7 +79,7 @@ struct RequestMishaps: Mechanism {
       events: (found.tries + found.work).map { ($0.sent, story.words(for: $0)) })
   }
 
-  /// All attempts of each request that a failed test had under way when the deciding fault struck.
+  /// All attempts of each request that a failed test had under way when the main suspected fault took effect.
   private var triesOfTest: [[CapturedMessage]] {
     guard story.calls.isEmpty, !story.failure.isLiveness, let node = story.failure.nodes.first,
       !run.isServer(node),
@@ -89,7 +91,7 @@ struct RequestMishaps: Mechanism {
       .map { first in all.filter { first.sent <= $0.sent && $0.text == first.text } }
   }
 
-  /// The requests that the server of a retried request sent to other servers about the ID in that request.
+  /// The timeline entries for what the server of a retried request sent to other servers about the ID in that request.
   private func work(on first: CapturedMessage, and second: CapturedMessage) -> [Step] {
     guard story.clue == nil, first.text == second.text, let start = first.received,
       let number = first.lastNumber
@@ -100,7 +102,7 @@ struct RequestMishaps: Mechanism {
     }.prefix(Self.mostWork).map { ($0.sent, story.words(for: $0)) }
   }
 
-  /// The fact that a client sent a request again although the server had read it, or sent it again with other content.
+  /// The observation that a client resent a request although the server had read it, or resent it with other content.
   private var retry: Story.Link? {
     let sets: [[CapturedMessage]] =
       story.calls.map { Array(run.traffic(of: $0)) } + [story.clue?.requests ?? []] + triesOfTest

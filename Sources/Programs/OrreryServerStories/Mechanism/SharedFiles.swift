@@ -2,7 +2,7 @@ import Reporting
 import OrreryCapture
 import ProtocolKit
 
-/// What the nodes of a shared volume did to each other: a lost lock, an overwritten file, a stale answer of NFS.
+/// Reports how nodes interfered on a shared volume: a lost lock, an overwritten file, or a stale answer of NFS.
 struct SharedFiles: Mechanism {
   /// How many writes without the lock, or stale answers, are listed.
   private static let mostExamples: Int = 3
@@ -27,14 +27,14 @@ struct SharedFiles: Mechanism {
     }
   }
 
-  /// The steps for some file operations of a node.
+  /// The timeline entries for some file operations of a node.
   private func steps(of operations: [Operation], on node: Int) -> [Step] {
     FileActivity.all(in: operations[...]).map { ($0.moment, "\(NodeID(node)) \($0.words)") }
   }
 
-  /// The fact that a node lost an NFS lock and went on writing.
+  /// The observation that a node lost an NFS lock and went on writing.
   ///
-  /// Of several such losses it is about the first after the deciding fault, or else about the last before it.
+  /// Of several such losses it reports the first after the main suspected fault, or else the last before it.
   private var lostLock: Story.Link? {
     let all: [CapturedVolumes.Event] = events
     let turn: Moment = story.named.first?.impact.moment ?? story.end
@@ -64,7 +64,9 @@ struct SharedFiles: Mechanism {
     return nil
   }
 
-  /// The fact that another node replaced the file with the datum, which is followed through its renames.
+  /// The observation that another node overwrote or replaced the file with the value that the violation is about.
+  ///
+  /// The file is followed through its renames.
   private var overwrite: Story.Link? {
     guard let trail = story.trail,
       let (node, write, offset) = trail.writes.first(where: {
@@ -97,7 +99,7 @@ struct SharedFiles: Mechanism {
         + steps(of: [operation], on: rival))
   }
 
-  /// The fact that the caches of NFS gave stale answers during the story, with the last of them.
+  /// The observation that NFS caches gave stale answers in the reported part of the run, with the last such answers.
   ///
   /// They may be harmless.
   private var staleAnswers: Story.Link? {
