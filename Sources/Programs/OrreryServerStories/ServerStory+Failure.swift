@@ -223,6 +223,6 @@ extension ServerStory {
 }
 
 extension FailedExchange {
-  /// The description of the failed request with its variable parts masked, which all retries of the request share.
+  /// The description of the failed request without numbers, which all retries of the request share.
   fileprivate var shape: String { Highlights.template(of: words(to: QuoteLength.brief)) }
 }

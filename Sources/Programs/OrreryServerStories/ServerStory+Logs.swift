@@ -171,7 +171,7 @@ extension RunCapture.Line {
   /// How far into a line its timestamp is looked for; a later time of day is part of the message.
   private static let timestampReach: Int = 80
 
-  /// The line's node and its text with the variable parts masked, which all repeats of one error on one node share.
+  /// The line's node and its text without numbers, which all repeats of one error on one node share.
   fileprivate var shape: String {
     "\(node) \(Highlights.template(of: String(text.prefix(ServerStory.lineLength))))"
   }
