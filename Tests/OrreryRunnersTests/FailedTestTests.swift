@@ -21,7 +21,7 @@ struct FailedTestTests {
       unended = String(lines[lines.count - 1])
       output.timeline?.note(unended: unended.utf8.count)
     }
-    return output.results.failures
+    return SuiteOutcome(of: output.results).failures
   }
 
   private static let teardown: String = """

@@ -54,10 +54,10 @@ struct RunnerTests {
     ("@¶1 example, 1 failure¶Failed examples:¶rspec ./a_spec.rb:2 # a", "a"),
   ]
 
-  private func results(_ text: String) -> TestResults {
+  private func results(_ text: String) -> SuiteOutcome {
     var log = TestLog()
     for line in text.split(separator: "¶") { log.add(String(line)) }
-    return log.results
+    return SuiteOutcome(of: log.results)
   }
 
   private func names(_ log: String) -> [String] { results(log).failures.map(\.test.fullName) }
@@ -192,8 +192,8 @@ struct RunnerTests {
   func `each failure is linked to its own case of a report`(log: String, cases: [String]) {
     let reported = cases.map { $0.split(separator: " ").map(String.init) }
       .map { TestResult($0[1], in: $0[0], status: .failed) }
-    var failures = results(log).failures
-    failures.link(to: reported.reversed())
-    #expect(failures.map(\.test.reportName) == reported.map(FailedTest.ReportName.init))
+    let logged = results(log).log.outcomes.map(\.result)
+    let links = ReportMatching.links(from: logged, to: reported.reversed())
+    #expect(links == [1, 0])
   }
 }

@@ -54,7 +54,7 @@ import Testing
 
   @Test func `the tests of each runner are counted once`() {
     for (log, ran, skipped) in Self.logs {
-      #expect(count(in: log) == TestCount(ran: ran, skipped: skipped), "\(log)")
+      #expect(count(in: log).map { [$0.ran, $0.skipped] } == [ran, skipped], "\(log)")
     }
   }
 

@@ -17,7 +17,11 @@ struct TestReportTests {
       TestResult("b > <éA", in: "a", status: .passed),
       TestResult("c", status: .failed, message: "1 & 2"),
       TestResult("d", status: .skipped), TestResult("e", status: .skipped),
-    ]
+    ].map { test in
+      var reported = test
+      reported.isFromReport = true
+      return reported
+    }
     let bytes = Array(Self.report.utf8)
     #expect(JUnitReader(bytes).tests == all)
     #expect(

@@ -32,7 +32,7 @@ import Testing
     var output = TestOutput(hiding: Secrets(["test", "postgres"]))
     output.add("test postgres::test_order ... FAILED")
     output.add("test result: FAILED. 1 passed; 1 failed; 0 ignored")
-    let results = output.log.results
+    let results = SuiteOutcome(of: output.log.results)
     #expect(results.failures.map(\.test.name) == ["********::test_order"])
     #expect(results.count?.ran == 2)
   }

@@ -1,20 +1,11 @@
 /// A test of an external test program that has failed, with what its runner said about the failure.
 package struct FailedTest: Codable, Hashable, Sendable {
-  /// The `classname` and `name` of a test case in a JUnit report.
-  package struct ReportName: Codable, Hashable, Sendable {
-    package let group: String
-    package let name: String
-
-    package init(of result: TestResult) {
-      group = result.group
-      name = result.name
-    }
-  }
-
   /// The words that precede the test's name in a finding.
   package static let namePrefix: String = "failed the test "
   /// The words that separate the test's name from its error in the `kind` of a finding.
   package static let errorPrefix: String = " with the error "
+  /// The `error` of a test that began and did not end, if its runner has reported no other.
+  package static let unfinishedError: String = "\"did not end\""
 
   /// The test's name as its runner prints it.
   package let name: String
@@ -33,7 +24,11 @@ package struct FailedTest: Codable, Hashable, Sendable {
   /// Whether one of its subtests failed, which in Go fails this test too.
   package var hasFailedSubtest: Bool = false
   /// The test's case in the JUnit report of the same run; nil without such a case.
-  package var reportName: ReportName?
+  package var reportName: TestName?
+  /// Whether the test failed, passed on a retry, or began and did not end.
+  package var status: TestResult.Status = .failed
+  /// The number of tests that this stands for, if a run has more failures than get a finding of their own.
+  package var furtherTests: Int?
   /// The symptoms that releases up to 0.5.0 gave this failure, where they differ from today's.
   ///
   /// Those releases did not tell tests of one name apart, and could take the error of a test with a similar name.
@@ -43,6 +38,13 @@ package struct FailedTest: Codable, Hashable, Sendable {
 
   /// The name with its qualifier, which no other test of the run has.
   package var fullName: String { qualifier.map { "\(name) (\($0))" } ?? name }
+
+  /// The name that the test has in the results of a run without a JUnit report.
+  ///
+  /// Unlike `fullName`, it stays the same if a run ends before it has reached the test's namesakes.
+  package var logName: TestName {
+    TestName(occurrence > 1 ? "\(name) (\(occurrence))" : name, in: suite ?? "")
+  }
 
   /// The failure as a predicate that is the same for every seed; signatures are computed from it.
   package var symptom: String {
@@ -55,8 +57,14 @@ package struct FailedTest: Codable, Hashable, Sendable {
   /// The failure in this run as a predicate, with the assertion's values.
   package var detail: String { symptomWithoutError + circumstances }
 
-  /// The part of `detail` after the name: the fixture that failed, and the message.
-  package var circumstances: String { fixtureWords + (message.map { ": \($0)" } ?? "") }
+  /// The part of `detail` after the name: how the test ended, the fixture that failed, and the message.
+  package var circumstances: String {
+    let course: String =
+      status == .unfinished
+      ? ", which began and did not end"
+      : status == .passedOnRetry ? ", which passed on a retry" : ""
+    return fixtureWords + course + (message.map { ": \($0)" } ?? "")
+  }
 
   private var fixtureWords: String { fixturePhase.map { " in a fixture's \($0)" } ?? "" }
 }

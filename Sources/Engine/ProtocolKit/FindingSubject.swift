@@ -24,6 +24,8 @@ package struct FindingSubject: Codable, Hashable, Sendable {
   package var symptom: String?
   /// The test that failed, if the finding is about one test.
   package var test: FailedTest?
+  /// The tests that had begun and not ended when a test program hung; nil if the finding is no hang, or none had.
+  package var interruptedTests: [TestName]?
   /// The last error that a test program logged, without its values, if the finding names no test.
   package var lastError: String?
   /// How the test program ended, if the finding says so.

@@ -1,16 +1,78 @@
-/// How one test of a test program ended in one run.
+/// The name by which a test of a test program is known in every run.
+package struct TestName: Codable, Hashable, Comparable, Sendable {
+  /// JUnit's `classname`, or the package or file that a log names; empty if the runner gives none.
+  package let group: String
+  package let name: String
+
+  package init(_ name: String, in group: String = "") { (self.name, self.group) = (name, group) }
+
+  /// The group and the name as one word, as in `shop.CartTest.adds`.
+  package var dotted: String { group.isEmpty ? name : "\(group).\(name)" }
+
+  package static func < (left: TestName, right: TestName) -> Bool {
+    (left.group, left.name) < (right.group, right.name)
+  }
+}
+
+/// How one test of a test program ended in one run; a test that was not reached has no result.
 package struct TestResult: Codable, Hashable, Sendable {
   package enum Status: String, Codable, Hashable, Sendable {
     case passed, failed, skipped
+    /// The test failed, and passed when its runner tried it again.
+    case passedOnRetry = "passed_on_retry"
+    /// The test began and did not end, because its program crashed, exited or hung.
+    case unfinished
+    /// The test failed for a reason that is Orrery's, such as a missing Docker daemon.
+    case undecided
+
+    /// Whether the outcome counts against the test.
+    package var isFailure: Bool { self == .failed || self == .passedOnRetry || self == .unfinished }
+
+    /// Returns the outcome that stands if one run reports a test twice: a failure outweighs all, and a skip nothing.
+    package func combined(with other: Status) -> Status {
+      let order: [Status] = [.failed, .unfinished, .passedOnRetry, .undecided, .passed]
+      return order.first { $0 == self || $0 == other } ?? .skipped
+    }
   }
 
-  /// JUnit's `classname`; empty if the runner gives none.
+  /// JUnit's `classname`, or the package or file that a log names; empty if the runner gives none.
   package let group: String
+  /// Empty for the tests that a runner has counted and not named.
   package let name: String
   package var status: Status
+  /// Why the test failed or was skipped; empty if the runner does not say.
   package var message: String
+  /// For a result without a name, the number of tests that it stands for.
+  package var unnamedCount: Int?
+  /// Whether the name comes from a JUnit report; nil if it comes from the log.
+  package var isFromReport: Bool?
+  /// For a test from a JUnit report, its name in the log, which is all that a run has if it ends before its report.
+  package var logName: TestName?
 
   package init(_ name: String, in group: String = "", status: Status, message: String = "") {
     (self.name, self.group, self.status, self.message) = (name, group, status, message)
+  }
+
+  package var id: TestName { TestName(name, in: group) }
+  /// The number of tests that the result stands for.
+  package var count: Int { unnamedCount ?? 1 }
+}
+
+extension [TestResult] {
+  /// One result for each named test, in the order of their names; results without a name are all kept.
+  package var combinedByName: [TestResult] {
+    sorted { $0.id < $1.id }.reduce(into: []) { all, result in
+      guard let earlier = all.last, earlier.id == result.id, !result.name.isEmpty else {
+        return all.append(result)
+      }
+      if earlier.status.combined(with: result.status) != earlier.status {
+        all[all.count - 1] = result
+      }
+    }
+  }
+
+  /// The number of tests with an outcome that a condition accepts.
+  package func total(where isCounted: (TestResult.Status) -> Bool) -> Int {
+    reduce(0) { $0 + (isCounted($1.status) ? $1.count : 0) }
   }
 }

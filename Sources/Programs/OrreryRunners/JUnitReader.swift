@@ -5,8 +5,11 @@ import Text
 
 /// Reads the test cases of a JUnit report in one pass; from a file that is cut off, it reads the complete cases.
 package struct JUnitReader {
-  /// Further cases are not read, which bounds the size of a run's outcome.
-  private static let mostTests: Int = 10_000
+  /// The outcome that each element inside a `testcase` gives it; Surefire, Gradle and nextest write the flaky ones.
+  private static let outcomes: [(element: String, status: TestResult.Status)] = [
+    ("failure", .failed), ("error", .failed), ("skipped", .skipped),
+    ("flakyFailure", .passedOnRetry), ("flakyError", .passedOnRetry),
+  ]
   /// So many bytes of an attribute are decoded and masked, and so many characters are kept.
   ///
   /// The first is far larger, so that the cut cannot split a secret in the part that is kept.
@@ -18,8 +21,8 @@ package struct JUnitReader {
 
   private var rest: ArraySlice<UInt8>
   private let secrets: Secrets
-  /// The cases that have been read, each with the name of the innermost `testsuite` around it.
-  private var cases: [(result: TestResult, suite: String)] = []
+  /// The cases that have been read, each with the name of the innermost `testsuite` around it and its failure's text.
+  private var cases: [(result: TestResult, suite: String, failure: ArraySlice<UInt8>)] = []
   /// Whether the file is a report, with or without tests.
   package private(set) var isReport: Bool = false
 
@@ -27,12 +30,14 @@ package struct JUnitReader {
     self.secrets = secrets
     rest = bytes[...]
     var open: TestResult?
+    var failure: ArraySlice<UInt8> = []
     var suites: [String] = []
-    while cases.count < Self.mostTests, take(through: "<") != nil {
+    while take(through: "<") != nil {
       if rest.starts(with: "!--".utf8) || rest.starts(with: "![CDATA[".utf8) {
         _ = take(through: rest.starts(with: "!--".utf8) ? "-->" : "]]>")
         continue
       }
+      let start: Int = rest.startIndex
       guard let (name, attributes, isEmpty) = tag() else { return }
       let value = { (key: String) -> String in attributes.first { $0.key == key }?.value ?? "" }
       if ["testsuites", "testsuite", "testcase"].contains(name) { isReport = true }
@@ -43,30 +48,56 @@ package struct JUnitReader {
         let hasRun: Bool = !["notrun", "disabled"].contains(value("status"))
         open = TestResult(
           value("name"), in: value("classname"), status: hasRun ? .passed : .skipped)
-      } else if ["failure", "error", "skipped"].contains(name), open?.status != .failed {
-        open?.status = name == "skipped" ? .skipped : .failed
-        open?.message = value("message")
+        failure = []
+      } else if let status = Self.outcomes.first(where: { $0.element == name })?.status,
+        let earlier = open?.status
+      {
+        let body: ArraySlice<UInt8> = isEmpty ? [] : take(through: "</\(name)") ?? []
+        guard earlier == .passed || earlier.combined(with: status) != earlier else { continue }
+        open?.status = status
+        open?.message = value("message").isEmpty ? firstLine(of: body) : value("message")
+        failure = status.isFailure ? bytes[start..<rest.startIndex] : []
       }
       if name == "/testcase" || name == "testcase" && isEmpty, let test = open.take() {
-        cases.append((test, suites.last ?? ""))
+        cases.append((test, suites.last ?? "", failure))
       }
     }
   }
 
   /// The cases in the order of the file.
+  package var tests: [TestResult] { tests(excusing: []) }
+
+  /// The cases in the order of the file, of which those are undecided whose failure contains one of some phrases.
   ///
   /// Where cases of different suites have the same class and name, as under `node --test`, the suite joins the class.
-  package var tests: [TestResult] {
-    var suites: SortedMap<String, [String]> = SortedMap()
-    let key = { (result: TestResult) -> String in "\(result.group)\n\(result.name)" }
-    for (result, suite) in cases where suites[key(result)]?.contains(suite) != true {
-      suites[key(result), default: []].append(suite)
+  func tests(excusing phrases: [String]) -> [TestResult] {
+    var suites: SortedMap<TestName, [String]> = SortedMap()
+    // In sorted order each insertion is at the end of the map.
+    for (id, suite) in cases.map({ ($0.result.id, $0.suite) }).sorted(by: <)
+    where suites[id]?.last != suite {
+      suites[id, default: []].append(suite)
     }
-    return cases.map { result, suite in
-      guard suites[key(result)]?.count != 1 else { return result }
-      let group: String = [result.group, suite].filter { !$0.isEmpty }.joined(separator: ".")
-      return TestResult(result.name, in: group, status: result.status, message: result.message)
+    return cases.map { result, suite, failure in
+      let isUnique: Bool = suites[result.id]?.count == 1
+      let group: String = [result.group, isUnique ? "" : suite].filter { !$0.isEmpty }
+        .joined(separator: ".")
+      let isExcused: Bool =
+        !failure.isEmpty && phrases.contains { failure.place(of: Array($0.utf8)) != nil }
+      var test: TestResult = TestResult(
+        result.name, in: group, status: isExcused ? .undecided : result.status,
+        message: result.message)
+      test.isFromReport = true
+      return test
     }
+  }
+
+  /// The first line of an element's text that is not blank, which stands in for a missing `message`.
+  private func firstLine(of body: ArraySlice<UInt8>) -> String {
+    let text: String = Self.unescaped(body.prefix(Self.decodedBytes))
+      .replacing("<![CDATA[", with: "").replacing("]]>", with: "")
+    let line: String? = secrets.masking(text).split(whereSeparator: \.isNewline)
+      .map { String($0).trimmed }.first { !$0.isEmpty && !$0.hasPrefix("<") }
+    return String((line ?? "").prefix(Self.keptCharacters))
   }
 
   /// Consumes the bytes through a mark, and returns those before it; without the mark it consumes all, and returns nil.

@@ -42,13 +42,15 @@ struct OutputLine {
       skipped: sum(before: [
         "skipped", "xfailed", "ignored", "todo", "pending", "skips", "aborted", "omissions",
         "excluded",
-      ]))
+      ]), failed: sum(before: ["failed"]))
   }
 
   /// The tests of a summary that begins with their total, as in `3 examples, 1 failure`; nil for any other line.
   func count(ofTotal nouns: [String]) -> TestCount? {
     guard counts(nouns), text.has(", "), text.has(" failure") else { return nil }
-    return TestCount(total: sum(before: nouns), skipped: countByOutcome.skipped)
+    return TestCount(
+      total: sum(before: nouns), skipped: countByOutcome.skipped,
+      failed: sum(before: ["failure", "failures", "error", "errors"]))
   }
 
   /// Reads at most 32 bits, so that no sum of numbers from a log overflows.

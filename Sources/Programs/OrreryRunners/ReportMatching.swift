@@ -1,56 +1,101 @@
-package import ProtocolKit
+import ProtocolKit
 import Text
 
-extension [TestResults.Failure] {
-  /// Links each failed test of a log to its own case among the failed ones of the same run's JUnit reports.
+/// Finds, for the tests of a log, their cases in the JUnit reports of the same run.
+///
+/// A log spells a test as `a/b.py::C::test` and a report as the class `a.b.C` and the name `test`, so the two are
+/// compared word by word.
+enum ReportMatching {
+  /// A test of the log is compared with at most so many cases of its name, which keeps the work linear.
+  private static let mostNamesakes: Int = 2_000
+
+  /// A test with the words of its group followed by those of its name.
+  private struct Spelling {
+    let result: TestResult
+    let ownWords: [String]
+    let words: [String]
+
+    init(_ result: TestResult) {
+      self.result = result
+      ownWords = result.name.nameWords
+      words = result.group.nameWords + ownWords
+    }
+  }
+
+  /// Returns the index of each logged test's case, or nil if it has none.
   ///
-  /// A log spells a test as `a/b.py::C::test` and a report as the class `a.b.C` and the name `test`, so the two are
-  /// compared word by word. The closest pairs are linked first, and no case is linked twice.
-  package mutating func link(to reported: [TestResult]) {
-    let cases: [(result: TestResult, words: [String])] = reported.filter { $0.status == .failed }
-      .map { ($0, $0.group.nameWords + $0.name.nameWords) }
-    var pairs: [(failure: Int, case: Int, closeness: Closeness)] = []
-    for failure in indices {
-      let test: FailedTest = self[failure].test
-      let words: [String] = (test.suite ?? "").nameWords + test.name.nameWords
-      for (index, other) in cases.enumerated() {
-        let closeness: Closeness? = Closeness(
-          of: test.name, words: words, to: other.result.name, words: other.words)
-        if let closeness { pairs.append((failure, index, closeness)) }
-      }
+  /// The closest pairs are linked first, failures before all others, and no case is linked twice.
+  static func links(from logged: [TestResult], to reported: [TestResult]) -> [Int?] {
+    var links: [Int?] = logged.map { _ in nil }
+    guard !reported.isEmpty else { return links }
+    let cases: [Spelling] = reported.map(Spelling.init)
+    let byName: [(key: String, index: Int)] = cases.indices
+      .map { (cases[$0].ownWords.joined(separator: " "), $0) }.sorted { $0 < $1 }
+    var pairs: [(test: Int, case: Int, closeness: Closeness)] = []
+    for (index, test) in logged.map(Spelling.init).enumerated() {
+      let fits: [(test: Int, case: Int, closeness: Closeness)] =
+        candidates(for: test.words, in: byName).compactMap { other in
+          closeness(of: test, to: cases[other]).map { (index, other, $0) }
+        }
+      // Only namesakes with equal closeness can compete for a case, so the lesser pairs are not needed.
+      let best: Closeness? = fits.map(\.closeness).max()
+      pairs += fits.filter { $0.closeness == best }
     }
-    var linked: [Int] = []
+    var isTaken: [Bool] = reported.map { _ in false }
     for pair in pairs.sorted(by: { $0.closeness > $1.closeness })
-    where self[pair.failure].test.reportName == nil && !linked.contains(pair.case) {
-      self[pair.failure].test.reportName = FailedTest.ReportName(of: cases[pair.case].result)
-      linked.append(pair.case)
+    where links[pair.test] == nil && !isTaken[pair.case] {
+      (links[pair.test], isTaken[pair.case]) = (pair.case, true)
     }
+    return links
+  }
+
+  /// The cases whose own names are the first or the last words of a logged test.
+  private static func candidates(for words: [String], in byName: [(key: String, index: Int)])
+    -> [Int]
+  {
+    let parts: [ArraySlice<String>] =
+      words.isEmpty
+      ? [[]] : words.indices.map { words[$0...] } + words.indices.dropFirst().map { words[..<$0] }
+    return parts.flatMap { part -> [Int] in
+      let key: String = part.joined(separator: " ")
+      var (low, high): (Int, Int) = (0, byName.count)
+      while low < high {
+        let middle: Int = (low + high) / 2
+        if byName[middle].key < key { low = middle + 1 } else { high = middle }
+      }
+      return byName[low...].prefix(mostNamesakes).prefix { $0.key == key }.map(\.index)
+    }
+  }
+
+  /// How well a logged test fits a case; nil if the case's name has no words and differs from the test's.
+  private static func closeness(of test: Spelling, to other: Spelling) -> Closeness? {
+    guard !other.ownWords.isEmpty || test.result.name == other.result.name else { return nil }
+    let isFailure = { (spelling: Spelling) -> Bool in
+      spelling.result.status != .passed && spelling.result.status != .skipped
+    }
+    return Closeness(
+      agreement: isFailure(test) != isFailure(other) ? 0 : isFailure(test) ? 2 : 1,
+      isLiteral: test.result.name.has(other.result.name) ? 1 : 0,
+      commonEnd: zip(test.words.reversed(), other.words.reversed()).prefix { $0 == $1 }.count,
+      differences: test.words.count { !other.words.contains($0) }
+        + other.words.count { !test.words.contains($0) })
   }
 }
 
 /// How well a test's name in a log fits a case of a JUnit report.
 private struct Closeness: Comparable {
+  /// 2 if both have failed, 1 if neither has, and 0 if they disagree.
+  let agreement: Int
   /// 1 if the log's name contains the case's name letter by letter, and 0 if only word by word.
-  private let isLiteral: Int
+  let isLiteral: Int
   /// The number of words with which both names end.
-  private let commonEnd: Int
+  let commonEnd: Int
   /// The number of words that only one of the names has.
-  private let differences: Int
-
-  /// Compares two names, each given with the words of its suite or class before its own; nil if they do not fit.
-  init?(of name: String, words: [String], to caseName: String, words caseWords: [String]) {
-    let own: [String] = caseName.nameWords
-    let hasAllWords: Bool = own.allSatisfy(words.contains)
-    guard name == caseName || !own.isEmpty && hasAllWords else { return nil }
-    isLiteral = name.has(caseName) ? 1 : 0
-    commonEnd = zip(words.reversed(), caseWords.reversed()).prefix { $0 == $1 }.count
-    differences =
-      words.count { !caseWords.contains($0) } + caseWords.count { !words.contains($0) }
-  }
+  let differences: Int
 
   static func < (left: Closeness, right: Closeness) -> Bool {
-    (left.isLiteral, left.commonEnd, right.differences)
-      < (right.isLiteral, right.commonEnd, left.differences)
+    (left.agreement, left.isLiteral, left.commonEnd, right.differences)
+      < (right.agreement, right.isLiteral, right.commonEnd, left.differences)
   }
 }
 

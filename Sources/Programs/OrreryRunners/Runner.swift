@@ -5,7 +5,18 @@ import Text
 /// Every runner is given every line of a log. It notes in its transcript where its own runs begin and end, and
 /// which events they have. `Attribution` then discards what other runners have read into those runs.
 protocol Runner {
+  /// The runner's name in messages.
+  static var name: String { get }
+  /// The variables that make the runner name every test and run it anew, also behind `make` or a script.
+  static var variables: [RunnerVariable] { get }
+
   init()
+
+  /// Whether a command, which is not empty, starts this runner in order to run tests.
+  static func isStarted(by command: [String]) -> Bool
+
+  /// Adds, to a command that starts this runner, the options that make it name every test.
+  static func namingEveryTest(in command: [String]) -> [String]
 
   /// Reads the next line that is not blank.
   mutating func read(_ line: OutputLine, into transcript: inout Transcript)
@@ -24,6 +35,10 @@ protocol Runner {
 }
 
 extension Runner {
+  static var name: String { "\(Self.self)" }
+  static var variables: [RunnerVariable] { [] }
+  static func isStarted(by command: [String]) -> Bool { false }
+  static func namingEveryTest(in command: [String]) -> [String] { command }
   mutating func finish(_ transcript: inout Transcript) {}
   static func failedTest(in text: String) -> String? { nil }
   static func isHeading(_ line: String) -> Bool { false }

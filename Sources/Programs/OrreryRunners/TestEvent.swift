@@ -1,3 +1,5 @@
+import ProtocolKit
+
 /// Identifies one test in the log of a test program.
 struct TestID: Comparable {
   /// The test's name as its runner prints it.
@@ -14,10 +16,14 @@ struct TestID: Comparable {
 
 /// One fact that a test runner reports in its output.
 enum TestEvent {
-  /// A test has started, or is mentioned without an outcome that Orrery reads.
+  /// A test has started, or is mentioned without an outcome; by itself this gives the test no outcome.
   case began(TestID)
   case passed(TestID)
   case failed(TestID, FailureTiming)
+  /// A test has passed when its runner tried it again, which settles its earlier failures.
+  case passedOnRetry(TestID)
+  /// A test began, and its program crashed, exited or hung before the test had ended.
+  case unfinished(TestID)
   /// A test was skipped; some runners give only its name, and some only the reason.
   case skipped(TestID?, reason: String?)
   /// The line heads the runner's report about a failed test.
@@ -25,13 +31,15 @@ enum TestEvent {
   /// The title of a failure's report, which stands in for the test's name if the log names no failed test.
   case reportTitle(String)
   /// A test has ended, in a line that is only used for counting, such as one of pytest's dots.
-  case counted(isSkipped: Bool)
+  case counted(TestResult.Status)
   /// The runner's own count of the tests in one run.
   case totals(TestCount)
   /// A package or project has no tests.
   case foundNoTests
   /// A package has run tests, and the runner may not say how many.
   case ranUncountedTests
+  /// The runner took the results of a package or task from its cache, and did not run those tests.
+  case cached(suite: String)
   /// The runner exits with this code if it finds no test.
   case exitsWithoutTests(code: Int32)
 
@@ -39,7 +47,20 @@ enum TestEvent {
   var test: TestID? {
     switch self {
     case .began(let test), .passed(let test), .failed(let test, _), .reportBegan(let test): test
+    case .passedOnRetry(let test), .unfinished(let test): test
     case .skipped(let test, _): test
+    default: nil
+    }
+  }
+
+  /// The outcome that the event gives its test; nil if it gives none.
+  var status: TestResult.Status? {
+    switch self {
+    case .passed: .passed
+    case .failed: .failed
+    case .passedOnRetry: .passedOnRetry
+    case .unfinished: .unfinished
+    case .skipped: .skipped
     default: nil
     }
   }

@@ -4,6 +4,8 @@ package import ProtocolKit
 import Text
 
 /// What the log of a test program says about its tests, in words that are the same for every seed.
+///
+/// `SuiteOutcome` reconciles it with the run's JUnit reports.
 package struct TestResults {
   /// A failed test, with what only a story needs.
   package struct Failure {
@@ -14,47 +16,62 @@ package struct TestResults {
     package let span: ClosedRange<Moment>?
   }
 
-  /// The failed tests beyond so many share one finding, which bounds the work of finding their reports.
-  private static let mostFailures: Int = 100
-  /// The passed tests beyond so many are only counted, which bounds the size of a run's outcome.
-  private static let mostPasses: Int = 10_000
+  /// How a test that the log names has ended.
+  struct Outcome {
+    let id: TestID
+    var result: TestResult
+  }
 
   private let log: TestLog
   private let readings: [Attribution.Reading]
   private let names: TestNames
+  /// The numbers of the lines that report each failed test.
+  private let failureLines: SortedMap<TestID, [Int]>
+  /// The name of a runner whose banner or summary the log has; nil if it has none.
+  package let runner: String?
 
   init(of log: TestLog, transcripts: [Transcript]) {
     self.log = log
     readings = TestNames.numberingSecretTwins(in: Attribution(of: transcripts).readings, of: log)
     names = TestNames(in: readings, transcripts: transcripts)
+    failureLines = Self.failureLines(in: readings)
+    runner = zip(Runners.all, transcripts).first { $1.runs.contains(where: \.isRecognised) }?.0.name
   }
 
-  /// How many tests ran and were skipped; nil if the log does not tell.
+  /// The runners' own totals, or the sum of their progress signs if that is more; nil if the log has neither.
   package var count: TestCount? {
-    var (totals, counted): (TestCount?, TestCount?) = (nil, nil)
-    var (hasEmptyPackage, hasUncountedTests): (Bool, Bool) = (false, false)
+    var totals: TestCount?
+    var signs: [TestResult.Status] = []
+    var hasEmptyPackage: Bool = false
     for reading in readings {
       switch reading.event {
       case .totals(let count): totals = (totals ?? TestCount()) + count
-      case .counted(let isSkipped):
-        counted = (counted ?? TestCount()) + TestCount(total: 1, skipped: isSkipped ? 1 : 0)
+      case .counted(let status): signs.append(status)
       case .foundNoTests: hasEmptyPackage = true
-      case .ranUncountedTests: hasUncountedTests = true
       default: continue
       }
     }
-    return TestCount.fuller(of: [totals, counted])
+    return TestCount.fuller(of: [totals, signs.isEmpty ? nil : TestCount(of: signs)])
       ?? (hasEmptyPackage && !hasUncountedTests ? TestCount() : nil)
   }
 
-  /// Why the first test that gave a reason was skipped.
-  package var skipReason: String? {
-    for reading in readings {
-      if case .skipped(_, let reason?) = reading.event, !reason.trimmed.isEmpty {
-        return log.secrets.masking(reason.trimmed)
-      }
+  /// Whether a runner says that tests have run, without saying how many.
+  package var hasUncountedTests: Bool {
+    readings.contains { if case .ranUncountedTests = $0.event { true } else { false } }
+  }
+
+  /// The packages or tasks whose results a runner took from its cache, so that their tests did not run.
+  package var cachedSuites: [String] {
+    readings.compactMap {
+      if case .cached(let suite) = $0.event { log.secrets.masking(suite) } else { nil }
     }
-    return nil
+  }
+
+  /// The reason that most of the skipped tests have given; nil if none has given one.
+  package var skipReason: String? {
+    readings.compactMap { reading -> String? in
+      if case .skipped(_, let reason?) = reading.event { reason.trimmed } else { nil }
+    }.commonest.map { log.secrets.masking($0) }
   }
 
   /// The exit code by which the last runner would say that it has found no test.
@@ -65,52 +82,86 @@ package struct TestResults {
     return 0
   }
 
-  /// The full names of the tests that passed, in alphabetical order; a test whose teardown failed is not among them.
-  package var passedNames: [String] {
-    let failed: SortedMap<TestID, [Int]> = failureLines
-    var passed: SortedMap<TestID, Bool> = SortedMap()
-    for reading in readings where passed.count < Self.mostPasses {
-      if case .passed(let test) = reading.event, failed[test] == nil { passed[test] = true }
-    }
-    return passed.keys.map { names.test($0, hiding: log.secrets).fullName }
-  }
-
-  /// The failed tests in alphabetical order, which is the same even if tests run in parallel.
-  package var failures: [Failure] {
-    let lines: SortedMap<TestID, [Int]> = failureLines
-    let all: [TestID] = Array(lines.keys)
-    let rest: [String] = all.dropFirst(Self.mostFailures).map { names.test($0).fullName }
-    let named: [TestID] = rest.count > 1 ? Array(all.prefix(Self.mostFailures)) : all
-    var failures: [Failure] = named.map { failure(of: $0, among: lines) }
-    for index in failures.indices where failures[index].test.qualifier == nil {
-      // A name can spell out another test's name and error, which would give both one signature.
-      let test: FailedTest = failures[index].test
-      if failures[..<index].contains(where: { $0.test.symptom == test.symptom }) {
-        failures[index].test.qualifier = String(test.occurrence)
-        failures[index].test.releasedSymptoms.append(test.symptom)
+  /// The outcome of every test that the log names with one, in the order of their names.
+  var outcomes: [Outcome] {
+    let titles: [(id: TestID, event: TestEvent)] =
+      failureLines.filter(\.value.isEmpty).map { ($0.key, .failed($0.key, .unknown)) }
+    let events: [(id: TestID, event: TestEvent)] =
+      readings.compactMap { reading in reading.event.test.map { ($0, reading.event) } } + titles
+    var outcomes: [Outcome] = []
+    // The sort is stable, so each test's events stay in the order of the log.
+    for (id, event) in events.sorted(by: { $0.id < $1.id }) where !id.name.isEmpty {
+      guard let status = event.status else { continue }
+      if outcomes.last?.id != id {
+        let name: TestName = names.test(id, hiding: log.secrets).logName
+        outcomes.append(
+          Outcome(id: id, result: TestResult(name.name, in: name.group, status: status)))
       }
+      var result: TestResult = outcomes[outcomes.count - 1].result
+      // A pass on a retry settles the failures before it.
+      result.status = status == .passedOnRetry ? status : result.status.combined(with: status)
+      if case .skipped(_, let reason?) = event {
+        result.message = log.secrets.masking(reason.trimmed)
+      }
+      if result.status != .skipped { result.message = "" }
+      outcomes[outcomes.count - 1].result = result
     }
-    guard rest.count > 1 else { return failures }
-    let digest: Digest = Digest(of: Array(rest.joined(separator: "\n").utf8))
-    let others: String = log.secrets.masking("\(rest[0]) and \(rest.count - 1) more (\(digest))")
-    return failures + [Failure(test: FailedTest(others), assertion: nil, span: nil)]
+    return outcomes
   }
 
-  /// The numbers of the lines that report each failed test.
-  private var failureLines: SortedMap<TestID, [Int]> {
-    var (named, titled): (SortedMap<TestID, [Int]>, SortedMap<TestID, [Int]>) = (.init(), .init())
+  /// The failed tests whose own output has one of some phrases, and whether a phrase stands apart from any test.
+  ///
+  /// A line belongs to the test that was last mentioned, if that has begun or failed. After a pass or a skip it
+  /// belongs to the next test, which has printed it before its result.
+  func failedTests(mentioning phrases: [String]) -> (tests: [TestID], isGeneral: Bool) {
+    let mentions: [Attribution.Reading] = readings.filter { $0.event.test != nil }
+    var found: (tests: [TestID], isGeneral: Bool) = ([], false)
+    var next: Int = 0
+    for (index, text) in log.lines.enumerated() where phrases.contains(where: text.has) {
+      let line: Int = log.droppedLines + index + 1
+      while next < mentions.count, mentions[next].line <= line { next += 1 }
+      let previous: Attribution.Reading? = mentions[..<next].last
+      let hasEnded: Bool = previous?.event.status.map { !$0.isFailure } ?? false
+      let owner: Attribution.Reading? =
+        previous == nil || hasEnded && previous?.line != line ? mentions[next...].first : previous
+      guard let test = owner?.event.test else {
+        found.isGeneral = true
+        continue
+      }
+      if failureLines[test] != nil, found.tests.last != test { found.tests.append(test) }
+    }
+    return found
+  }
+
+  private static func failureLines(in readings: [Attribution.Reading]) -> SortedMap<TestID, [Int]> {
+    var (named, titled): ([(test: TestID, line: Int)], [TestID]) = ([], [])
     for reading in readings {
-      switch reading.event {
-      case .failed(let test, _) where !test.name.isEmpty:
-        named[test, default: []].append(reading.line)
-      case .reportTitle(let title): titled[TestID(name: title)] = []
-      default: continue
-      }
+      if case .reportTitle(let title) = reading.event { titled.append(TestID(name: title)) }
+      guard reading.event.status?.isFailure == true, let test = reading.event.test else { continue }
+      if !test.name.isEmpty { named.append((test, reading.line)) }
     }
-    return named.isEmpty ? titled : named
+    // In sorted order each insertion is at the end of the map.
+    var lines: SortedMap<TestID, [Int]> = SortedMap()
+    for (test, line) in named.sorted(by: <) { lines[test, default: []].append(line) }
+    for test in titled.sorted() where named.isEmpty { lines[test] = [] }
+    return lines
   }
 
-  private func failure(of id: TestID, among lines: SortedMap<TestID, [Int]>) -> Failure {
+  /// A test's name with its qualifier, and with any secrets in it.
+  func fullName(of id: TestID) -> String { names.test(id).fullName }
+
+  /// The one failure that stands for the tests beyond the limit on findings; its name changes with any of them.
+  func failure(ofFurtherTests tests: [String]) -> Failure {
+    let digest: Digest = Digest(of: Array(tests.joined(separator: "\n").utf8))
+    var test: FailedTest = FailedTest(
+      log.secrets.masking("\(tests[0]) and \(tests.count - 1) more (\(digest))"))
+    test.furtherTests = tests.count
+    return Failure(test: test, assertion: nil, span: nil)
+  }
+
+  /// Finds the runner's report about a failed test, and the time at which the test ran.
+  func failure(of id: TestID) -> Failure {
+    let lines: SortedMap<TestID, [Int]> = failureLines
     let subtests: [TestID] =
       names.isGoTest(id) ? lines.keys.filter { GoTest.isSubtest($0, of: id) } : []
     let reports: [TestAssertion.Report] = TestAssertion.reports(
@@ -136,5 +187,18 @@ package struct TestResults {
       ofFailureAt: lines[id] ?? [], among: Array(lines.values.joined()),
       hasSecondSign: Pytest.signsTwice(for: test))
     return Failure(test: test, assertion: assertion, span: span)
+  }
+}
+
+extension [String] {
+  /// The text that occurs most often, and of several such the first in alphabetical order; empty ones do not count.
+  package var commonest: String? {
+    var best: (text: String?, count: Int) = (nil, 0)
+    var current: (text: String?, count: Int) = (nil, 0)
+    for text in sorted() where !text.isEmpty {
+      current = (text, current.text == text ? current.count + 1 : 1)
+      if current.count > best.count { best = current }
+    }
+    return best.text
   }
 }

@@ -68,6 +68,8 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
   package private(set) var clients: ClientTally?
   /// The tests of its test programs; nil if they have reported none.
   package private(set) var tests: [TestTally]?
+  /// The numbers of those tests in single runs; nil if they have reported none, and in older results.
+  package private(set) var suite: SuiteTally?
   /// Nil if no run had one.
   package private(set) var warnings: [WarningTally]?
 
@@ -97,6 +99,7 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
     // An undecided run shows nothing about a test, whatever its runner says.
     if let results = outcome.tests, outcome.verdict != .unknown {
       note(results.map { TestTally($0, seed: outcome.seed, ordinal: ordinal) })
+      suite = SuiteTally(of: results).merged(with: suite)
     }
     for result in outcome.properties where result.kind != .sometimes {
       properties[place(of: result.name)].add(result)
@@ -126,6 +129,7 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
     warnings = WarningTally.merged((warnings ?? []) + (other.warnings ?? []))
     clients = other.clients?.merged(with: clients) ?? clients
     if let tallies = other.tests { note(tallies) }
+    suite = other.suite?.merged(with: suite) ?? suite
     if let hits = other.faultsByRole { faultsByRole?.add(hits) } else { faultsByRole = nil }
     for tally in other.properties { properties[place(of: tally.name)].merge(tally) }
     for kind in DataAnomaly.allCases {

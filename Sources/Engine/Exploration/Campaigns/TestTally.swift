@@ -1,53 +1,164 @@
 import Determinism
-import ProtocolKit
+package import ProtocolKit
 
-/// How one test of a test program fared in the runs of a scenario; it does not depend on their order.
+/// How one test of a test program fared in the judged runs of a scenario; it does not depend on their order.
+///
+/// The tally without a name sums the tests that runners have only counted. Its optional counts are nil if they are
+/// zero, and in the results of releases up to 0.5.0.
 package struct TestTally: Codable, Hashable, Sendable {
-  /// The first run in which it failed.
+  /// A run in which the test failed.
   package struct Failure: Codable, Hashable, Sendable {
     package let message: String
     package let seed: UInt64
     let ordinal: UInt64
   }
 
+  /// The seeds of so many failing runs are kept, which is enough to compare some, and bounds the size of results.
+  private static let mostFailures: Int = 10
+
   package let group: String
   package let name: String
   package private(set) var passed: Int
+  /// The number of runs that count against the test, including those of `retried` and `unfinished`.
   package private(set) var failed: Int
+  /// The first run in which it failed.
   package private(set) var failure: Failure?
+  /// The next runs in which it failed, without their messages.
+  private var laterFailures: [Failure]?
+  private var retried: Int?
+  private var unfinished: Int?
+  private var skipped: Int?
+  private var undecided: Int?
+  /// Why the test was skipped; of several reasons, the first in alphabetical order.
+  package private(set) var skipReason: String?
+  /// Whether the name comes from a JUnit report.
+  package private(set) var isFromReport: Bool?
+  /// For a test from a JUnit report, its name in the log.
+  package private(set) var logName: TestName?
 
   init(_ result: TestResult, seed: UInt64, ordinal: UInt64) {
+    let count = { (status: TestResult.Status) in result.status == status ? result.count : nil }
     (group, name) = (result.group, result.name)
-    (passed, failed) = (result.status == .passed ? 1 : 0, result.status == .failed ? 1 : 0)
+    (passed, failed) = (count(.passed) ?? 0, result.status.isFailure ? result.count : 0)
+    (retried, unfinished) = (count(.passedOnRetry), count(.unfinished))
+    (skipped, undecided) = (count(.skipped), count(.undecided))
     failure = failed > 0 ? Failure(message: result.message, seed: seed, ordinal: ordinal) : nil
+    skipReason = skipped == nil || result.message.isEmpty ? nil : result.message
+    (isFromReport, logName) = (result.isFromReport, result.logName)
   }
 
-  /// Whether a finding is a failure of this test.
+  package var id: TestName { TestName(name, in: group) }
+
+  /// The seeds of the first runs in which the test failed.
+  package var failingSeeds: [UInt64] { failures.map(\.seed) }
+
+  private var failures: [Failure] { (failure.map { [$0] } ?? []) + (laterFailures ?? []) }
+
+  /// The number of runs in which the test had an outcome.
+  package func runs(with status: TestResult.Status) -> Int {
+    switch status {
+    case .passed: passed
+    case .failed: max(0, failed - runs(with: .passedOnRetry) - runs(with: .unfinished))
+    case .passedOnRetry: min(failed, max(0, retried ?? 0))
+    case .unfinished: min(failed, max(0, unfinished ?? 0))
+    case .skipped: skipped ?? 0
+    case .undecided: undecided ?? 0
+    }
+  }
+
+  /// Whether a finding is a failure of this test, or a hang in it.
   package func isSubject(of finding: Finding) -> Bool {
+    let own: [TestName] = [id] + (logName.map { [$0] } ?? [])
+    if finding.subject?.interruptedTests?.contains(where: own.contains) == true { return true }
     guard let test = finding.subject?.test else { return false }
-    if let reported = test.reportName { return (reported.group, reported.name) == (group, name) }
+    if let reported = test.reportName { return reported == id }
+    if own.contains(test.logName) { return true }
     guard let innermostGroup = group.split(separator: ".").last else {
       return test.fullName == name
     }
-    // The tally comes from a JUnit report and the finding's run has left none, or is from an earlier release.
-    // A log then has the report's name for the test alone, or together with its file or class.
+    // A finding of an earlier release has no suite, and a name that may include its file or class.
+    guard test.suite == nil else { return false }
     let parts: [Substring] = test.name.split { " .:/()".contains($0) }
     let hasName: Bool = [" ", ".", "::"].contains { " \(test.name) ".contains("\($0)\(name) ") }
-    return test.fullName == name || hasName && parts.contains(innermostGroup)
+    return test.fullName == name && logName == nil || hasName && parts.contains(innermostGroup)
+  }
+
+  /// Takes in the runs of another tally of the same test.
+  package mutating func merge(_ other: TestTally) {
+    let sum = { (left: Int?, right: Int?) -> Int? in left?.saturatingSum(with: right ?? 0) ?? right
+    }
+    passed = passed.saturatingSum(with: other.passed)
+    failed = failed.saturatingSum(with: other.failed)
+    (retried, unfinished) = (sum(retried, other.retried), sum(unfinished, other.unfinished))
+    (skipped, undecided) = (sum(skipped, other.skipped), sum(undecided, other.undecided))
+    skipReason = [skipReason, other.skipReason].compactMap(\.self).min()
+    logName = [logName, other.logName].compactMap(\.self).min()
+    isFromReport = isFromReport ?? other.isFromReport
+    guard other.failure != nil else { return }
+    let all: [Failure] = (failures + other.failures).sorted { $0.ordinal < $1.ordinal }
+    let later: [Failure] = zip(all, all.dropFirst()).filter { $0.ordinal != $1.ordinal }
+      .prefix(Self.mostFailures - 1).map {
+        Failure(message: "", seed: $1.seed, ordinal: $1.ordinal)
+      }
+    (failure, laterFailures) = (all.first, later.isEmpty ? nil : later)
   }
 
   /// One tally for each test, in the order of their names.
   static func merged(_ tallies: [TestTally]) -> [TestTally] {
-    tallies.sorted { ($0.group, $0.name) < ($1.group, $1.name) }.reduce(into: []) { all, tally in
-      guard var both = all.last, (both.group, both.name) == (tally.group, tally.name) else {
-        return all.append(tally)
-      }
-      both.passed = both.passed.saturatingSum(with: tally.passed)
-      both.failed = both.failed.saturatingSum(with: tally.failed)
-      both.failure = [both.failure, tally.failure].compactMap(\.self).min {
-        $0.ordinal < $1.ordinal
-      }
-      all[all.count - 1] = both
+    tallies.sorted { $0.id < $1.id }.reduce(into: []) { all, tally in
+      if all.last?.id == tally.id { all[all.count - 1].merge(tally) } else { all.append(tally) }
     }
+  }
+}
+
+/// The extremes of the numbers of tests in the judged runs of a scenario; it does not depend on their order.
+///
+/// They bound what can be said about the tests that runners have counted and not named.
+package struct SuiteTally: Codable, Hashable, Sendable {
+  /// The least and the greatest number of tests of some kind in one run.
+  package struct Extremes: Codable, Hashable, Sendable {
+    package let least: Int
+    package let most: Int
+
+    fileprivate func including(_ other: Extremes) -> Extremes {
+      Extremes(least: min(least, other.least), most: max(most, other.most))
+    }
+  }
+
+  /// The number of runs that have reported tests.
+  package private(set) var runs: Int = 1
+  /// The tests that passed, with or without names.
+  package private(set) var passed: Extremes
+  /// The tests that had any outcome but a skip, with or without names.
+  package private(set) var attempted: Extremes
+  package private(set) var unnamedPassed: Extremes
+  package private(set) var unnamedFailed: Extremes
+  package private(set) var unnamedSkipped: Extremes
+  /// The number of runs with a failure that has no name.
+  package private(set) var runsWithUnnamedFailure: Int
+
+  init(of results: [TestResult]) {
+    let unnamed: [TestResult] = results.filter(\.name.isEmpty)
+    let exactly = { (count: Int) in Extremes(least: count, most: count) }
+    passed = exactly(results.total { $0 == .passed })
+    attempted = exactly(results.total { $0 != .skipped })
+    unnamedPassed = exactly(unnamed.total { $0 == .passed })
+    unnamedFailed = exactly(unnamed.total(where: \.isFailure))
+    unnamedSkipped = exactly(unnamed.total { $0 == .skipped })
+    runsWithUnnamedFailure = unnamedFailed.most > 0 ? 1 : 0
+  }
+
+  /// Returns the tally of both sets of runs.
+  func merged(with other: SuiteTally?) -> SuiteTally {
+    guard var both = other else { return self }
+    both.runs = runs.saturatingSum(with: both.runs)
+    both.passed = passed.including(both.passed)
+    both.attempted = attempted.including(both.attempted)
+    both.unnamedPassed = unnamedPassed.including(both.unnamedPassed)
+    both.unnamedFailed = unnamedFailed.including(both.unnamedFailed)
+    both.unnamedSkipped = unnamedSkipped.including(both.unnamedSkipped)
+    both.runsWithUnnamedFailure = runsWithUnnamedFailure.saturatingSum(
+      with: both.runsWithUnnamedFailure)
+    return both
   }
 }

@@ -1,3 +1,4 @@
+import ProtocolKit
 import Text
 
 /// Reads the output of Gradle's test tasks, in which the output of tests is indented.
@@ -17,7 +18,7 @@ struct Gradle: Runner {
       if task.count == 1 { transcript.beginRun(hasBanner: true) }
       margin = line.indentation
     } else if [" PASSED", " FAILED", " SKIPPED"].contains(where: text.hasSuffix), text.has(" > ") {
-      transcript.emit(.counted(isSkipped: text.hasSuffix("SKIPPED")))
+      transcript.emit(.counted(text.hasSuffix("SKIPPED") ? .skipped : .passed))
       guard let name = Self.failedTest(in: text) else { return }
       transcript.emit(.failed(TestID(name: name.trimmed), .sincePreviousResult))
     } else if line.counts(["test", "tests"]), text.has(" completed, ") {

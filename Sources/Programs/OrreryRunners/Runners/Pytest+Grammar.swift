@@ -13,14 +13,21 @@ extension Pytest {
   static let fixtureSigns: FixtureSigns = FixtureSigns(
     setup: ["ERROR at setup of "], teardown: ["ERROR at teardown of "])
 
-  /// Adds the option by which pytest's summary names every test; nil if the command does not run pytest.
-  package static func namingEveryTest(in command: [String]) -> [String]? {
-    let names: [String] = command.map { String($0.split(separator: "/").last ?? "") }
-    guard let index = names.firstIndex(where: ["pytest", "pytest-3", "py.test"].contains),
-      index == 0 || ["-m", "run"].contains(command[index - 1])
-    else { return nil }
+  static func isStarted(by command: [String]) -> Bool { position(in: command) != nil }
+
+  static func namingEveryTest(in command: [String]) -> [String] {
+    guard let index = position(in: command) else { return command }
     // An option of the user's comes later, and so overrides it.
     return command[...index] + ["-rfEsp"] + command[(index + 1)...]
+  }
+
+  /// The index of the word that names pytest in a command; nil if the command does not run it.
+  private static func position(in command: [String]) -> Int? {
+    let names: [String] = ["pytest", "pytest-3", "py.test"]
+    guard let index = command.firstIndex(where: { names.contains($0.programName) }) else {
+      return nil
+    }
+    return index == 0 || ["-m", "run"].contains(command[index - 1]) ? index : nil
   }
 
   static func failedTest(in text: String) -> String? {

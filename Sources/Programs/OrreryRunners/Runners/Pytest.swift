@@ -1,10 +1,11 @@
+import ProtocolKit
 import Text
 
 /// Reads the output of pytest: a banner, progress signs, a report for each failure, a summary, and the totals.
 ///
 /// Only the summary names tests. What a test printed stands among the progress signs, or in its report after a
 /// line such as `--- Captured stdout call ---`, and may even be the whole output of another pytest.
-package struct Pytest: Runner {
+struct Pytest: Runner {
   /// The part of the output that is being read.
   private enum Section {
     /// Outside a run, or among its progress signs.
@@ -111,7 +112,10 @@ package struct Pytest: Runner {
     if !transcript.isInRun || section == .summary {
       begin(at: line.number, hasBanner: false, in: &transcript)
     }
-    for sign in signs { transcript.emit(.counted(isSkipped: sign == "s" || sign == "x")) }
+    for sign in signs {
+      transcript.emit(
+        .counted("sx".contains(sign) ? .skipped : "FE".contains(sign) ? .failed : .passed))
+    }
   }
 
   private mutating func read(summary line: OutputLine, into transcript: inout Transcript) {

@@ -1,7 +1,7 @@
 import Text
 
 /// Reads the output of Python's `unittest`, which has no banner: progress, a report for each failure, and the totals.
-package struct Unittest: Runner {
+struct Unittest: Runner {
   /// The exit code of `unittest` since Python 3.12 if it has found no test.
   private static let emptyExitCode: Int32 = 5
   /// The words by which `unittest -v` reports an outcome, each with the progress sign for the same outcome.
@@ -23,12 +23,11 @@ package struct Unittest: Runner {
   private var titlesWithoutRule: [Int] = []
   private var hasTitleWithRule: Bool = false
 
-  /// Adds the option by which `unittest` names every test; nil if the command does not run it.
-  package static func namingEveryTest(in command: [String]) -> [String]? {
-    guard let index = command.firstIndex(of: "unittest"), index > 0, command[index - 1] == "-m"
-    else { return nil }
-    return command + ["-v"]
+  static func isStarted(by command: [String]) -> Bool {
+    zip(command, command.dropFirst()).contains { $0 == "-m" && $1 == "unittest" }
   }
+
+  static func namingEveryTest(in command: [String]) -> [String] { command + ["-v"] }
 
   mutating func read(_ line: OutputLine, into transcript: inout Transcript) {
     let text: String = line.text

@@ -17,6 +17,6 @@ enum TestRunner {
     if ["mvn", "mvnw"].contains(names[0]) {
       return try MavenBuild.command(for: words, in: context)
     }
-    return Pytest.namingEveryTest(in: words) ?? Unittest.namingEveryTest(in: words) ?? words
+    return RunnerCommands.namingEveryTest(in: words)
   }
 }

@@ -1,10 +1,10 @@
 import Supervisor
 import Text
 
-/// A suite that starts containers, which no node can; its failures say nothing about its tests.
+/// Tests that start containers, which no node can; such a failure says nothing about the test.
 enum MissingDocker {
   /// What Testcontainers says in Java, Node.js, Python, Go, .NET and Rust, and what Docker's client says.
-  private static let signs: [String] = [
+  static let signs: [String] = [
     "Could not find a valid Docker environment", "attempts to find a Docker environment failed",
     "Could not find a working container runtime strategy", "No Docker client strategy found",
     "Error while fetching server API version", "rootless Docker not found",
@@ -14,13 +14,17 @@ enum MissingDocker {
     "docker.errors.DockerException",
   ]
 
-  /// Why the run of a node with that log is undecided; nil if it shows no such suite.
-  static func doubt(about node: HostedNode, logging lines: [String]) -> String? {
-    guard lines.contains(where: { line in signs.contains { line.has($0) } }) else { return nil }
+  /// Whether a text has one of the signs.
+  static func isMentioned(in text: String?) -> Bool { signs.contains { text?.has($0) == true } }
+
+  /// Says why the run of a node is undecided; `tests` lists those that need Docker, if they are known.
+  static func doubt(about node: HostedNode, tests: String?) -> String {
     let remedy: String =
       node.program.layout.workspace == nil
       ? "make each container a role with publish" : "start the servers with --with instead"
-    return "the tests need Docker, as Testcontainers does, and a simulated machine has none; "
+    let names: String = tests.map { " (\($0))" } ?? ""
+    return
+      "the tests\(names) need Docker, as Testcontainers does, and a simulated machine has none; "
       + "\(remedy), and let the tests use those on localhost when a variable such as "
       + "DATABASE_URL is set, or leave those tests out"
   }

@@ -41,7 +41,9 @@ extension TestClient {
 
   func timerFired(_ timer: NodeTimer, with effects: inout Effects<Frame>) {
     if timer == .alert { deadline.followSteering(with: &effects) }
-    if timer == .end, !isDone { isDone = deadline.advance(with: &effects) }
+    guard timer == .end, !isDone, let outcome = deadline.advance(with: &effects) else { return }
+    isDone = true
+    group.record(outcome)
   }
 
   func observe(_ segments: [Segment], hasWritten: Bool) {

@@ -113,8 +113,15 @@ final class TestDeadline {
     if cycle != nil, !hasAskedForTraceback { effects.setTimer(NodeTimer.end, after: .zero) }
   }
 
-  /// Goes to the next stage when its timer fires; true once it has killed and judged the test.
-  func advance(with effects: inout Effects<Frame>) -> Bool {
+  /// What the test's log and JUnit reports say about each of its tests, if it ends here.
+  var outcome: SuiteOutcome {
+    let reports: [JUnitReader] = node.host.writtenXML
+      .map { JUnitReader($0, hiding: options.plan.secrets) }.filter(\.isReport)
+    return SuiteOutcome(of: output.log.results, reports: reports, excuses: MissingDocker.signs)
+  }
+
+  /// Goes to the next stage when its timer fires; returns the outcome once it has killed and judged the test.
+  func advance(with effects: inout Effects<Frame>) -> SuiteOutcome? {
     switch stage {
     case .distant where cycle != nil, .watching where cycle != nil:
       askForTraceback(after: nil, with: &effects)
@@ -133,15 +140,17 @@ final class TestDeadline {
     case .askedForTraceback(let watch, let survey, let places):
       node.stop(as: .finished)
       if watch != nil { cluster.judgeLateServer(until: "the test program's time was up") }
-      judge(Hang(survey: survey, native: places, lines: output.maskedLines), after: watch)
+      let outcome: SuiteOutcome = outcome
+      let hang: Hang = Hang(survey: survey, native: places, lines: output.maskedLines)
+      judge(hang, after: watch, with: outcome)
       verdicts.judgeSanitizers(of: node, under: .testPasses)
       // The other tests have time left.
       if watch == nil, cluster.nodes.contains(where: { $0.isClient && $0.hasProgram }) {
         verdicts.goOnAfterFailedTest()
       }
-      return true
+      return outcome
     }
-    return false
+    return nil
   }
 
   private func beginWatch(with effects: inout Effects<Frame>) {
@@ -161,14 +170,17 @@ final class TestDeadline {
     effects.setTimer(NodeTimer.end, after: waits ? Self.tracebackTime : .zero)
   }
 
-  private func judge(_ hang: Hang, after watch: TestWatch?) {
+  private func judge(_ hang: Hang, after watch: TestWatch?, with outcome: SuiteOutcome) {
     if let kill = node.faults.killInLastLife {
       return verdicts.leaveUndecided(.testPasses, because: "\(node.id) did not end after \(kill)")
     }
     let overtime: String = DurationText.format(.seconds(options.testOvertime.count / 1_000_000_000))
     let head: String =
       "had not ended" + (isOpenEnded ? "" : " \(overtime) after the quiet phase")
-    if let symptom = hang.deadlock(of: cycle ?? []) {
+    let unfinished: [TestName] = outcome.tests.filter { $0.status == .unfinished }.map(\.id)
+    let interrupted: [TestName]? = unfinished.isEmpty ? nil : unfinished
+    if var symptom = hang.deadlock(of: cycle ?? []) {
+      symptom.facts.interruptedTests = interrupted
       verdicts.fail(
         .testPasses, with: symptom, at: node,
         quotesLog: !node.log.lines(ofStart: false).isEmpty)
@@ -180,9 +192,12 @@ final class TestDeadline {
     } else {
       let silence: String = DurationText.format(watchTime) + (isOpenEnded ? "" : " (ready_within)")
       let detail: String = "\(head), and made no progress in the last \(silence); \(hang.words)"
-      verdicts.fail(.testPasses, with: Symptom(hang: hang.kind, detail: detail), at: node)
+      var symptom: Symptom = Symptom(hang: hang.kind, detail: detail)
+      symptom.facts.interruptedTests = interrupted
+      verdicts.fail(.testPasses, with: symptom, at: node)
     }
-    for failure in output.log.results.failures {
+    // The hang is the finding of the tests that it has interrupted.
+    for failure in outcome.failures where failure.test.status != .unfinished {
       failure.record(on: node)
       verdicts.alsoFail(.testPasses, with: Symptom(failure.test), at: node)
     }

@@ -5,15 +5,13 @@ import Text
 
 /// The test clients of a run, which ends with the last of them, whether or not the servers have recovered.
 final class TestGroup: ClientGroup {
-  private static let mostUnnamed: Int = 100_000
-
   let cluster: Cluster
   let finalRule: ServerRule = .testPasses
   let absentRules: [ServerRule] = [.servesAgain, .driverWorks]
   /// What the test programs that have ended say about their tests.
-  var results: [TestResult] = []
-  /// Nil unless one of them has told.
-  var count: TestCount?
+  private var results: [TestResult] = []
+  /// How many tests they have run and skipped; nil unless one of them has told.
+  private var count: TestCount?
   private var tests: [any TestClient] = []
 
   init(in cluster: Cluster, making make: (HostedNode, TestGroup) -> (any TestClient)?) {
@@ -28,13 +26,15 @@ final class TestGroup: ClientGroup {
   var isDone: Bool { tests.allSatisfy { $0.isDone || $0.node.isGone } }
 
   func addFigures(to caveats: inout Caveats) {
-    caveats.tests = results
+    caveats.tests = results.combinedByName
     guard let count else { return }
     caveats.metrics.append(Metric("tests that ran", hits: count.ran, of: count.ran + count.skipped))
-    // A campaign adds up results and no metrics, so a test that was only counted gets one without a name.
-    let unnamed: Int = count.ran - results.count { $0.status != .skipped }
-    caveats.tests += repeatElement(
-      TestResult("", status: .passed), count: min(max(0, unnamed), Self.mostUnnamed))
+  }
+
+  /// Adds the tests of a program that has ended, or has been stopped.
+  func record(_ outcome: SuiteOutcome) {
+    results += outcome.tests
+    if let more = outcome.count { count = (count ?? TestCount()) + more }
   }
 
   func endIfDone(as test: some TestClient, with effects: inout Effects<Frame>) {

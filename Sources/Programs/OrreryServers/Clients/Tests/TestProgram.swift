@@ -5,7 +5,7 @@ import ProtocolKit
 import Supervisor
 import Text
 
-/// A client whose exit code is its verdict; it starts at time zero.
+/// A client that is judged by its exit code and by the tests that it reports; it starts at time zero.
 final class TestProgram: TestClient {
   let node: HostedNode
   unowned let group: TestGroup
@@ -31,34 +31,16 @@ final class TestProgram: TestClient {
     node.state = .finished
     isDone = true
     verdicts.count(.testPasses)
-    let reports: [JUnitReader] = node.host.writtenXML
-      .map { JUnitReader($0, hiding: options.plan.secrets) }.filter(\.isReport)
-    let reported: [TestResult] = reports.flatMap(\.tests)
-    let skipped: [TestResult] = reported.filter { $0.status == .skipped }
-    let inReports: TestCount = TestCount(
-      ran: reported.count - skipped.count, skipped: skipped.count)
-    let output: TestOutput = deadline.output
-    let results: TestResults = output.log.results
-    let count: TestCount? = TestCount.fuller(of: [results.count, reports.isEmpty ? nil : inReports])
-    if !exit.isSuccess || count?.ran == 0, node.sanitizers.symptoms.isEmpty,
-      let doubt = MissingDocker.doubt(about: node, logging: output.maskedLines)
+    let outcome: SuiteOutcome = deadline.outcome
+    group.record(outcome)
+    let hasSanitizerReport: Bool = !node.sanitizers.symptoms.isEmpty
+    if !hasSanitizerReport, let doubt = SuiteDoubt(node: node, outcome: outcome, exit: exit).reason
     {
       verdicts.leaveUndecided(.testPasses, because: doubt)
-      return judgeHistory()
-    }
-    group.results +=
-      reported.isEmpty ? results.passedNames.map { TestResult($0, status: .passed) } : reported
-    if let count { group.count = (group.count ?? TestCount()) + count }
-    if !node.sanitizers.symptoms.isEmpty {
-      fail(at: exit, results: results, reported: reported)
-    } else if let count, count.ran == 0,
-      exit.isSuccess
-        || exit.end == .exited(code: results.emptyExitCode) && results.failures.isEmpty
+    } else if hasSanitizerReport || !exit.isSuccess
+      || outcome.tests.contains(where: \.status.isFailure)
     {
-      let reason: String? = results.skipReason ?? skipped.map(\.message).first { !$0.isEmpty }
-      verdicts.leaveUndecided(.testPasses, because: doubt(skipped: count.skipped, reason: reason))
-    } else if !exit.isSuccess {
-      fail(at: exit, results: results, reported: reported)
+      fail(at: exit, with: outcome.failures)
     }
     judgeHistory()
   }
@@ -74,29 +56,10 @@ final class TestProgram: TestClient {
       history: bytes, named: "the history of \(node.id)", writtenBy: node.id, under: options)
   }
 
-  private func doubt(skipped: Int, reason: String?) -> String {
-    let quote: String = reason.map { " (\"\($0.clipped(to: 200))\")" } ?? ""
-    guard skipped > 0 || reason != nil else {
-      return "\(node.id) ran 0 tests; check the paths and filters in its command"
-    }
-    let remedy: String =
-      node.program.layout.workspace != nil
-      ? "set the variables that they need, and start their servers with orrery test --with"
-      : "name the variables that they need in clients.inherit or clients.env, "
-        + "and the ports that they seek on localhost in a role's publish"
-    return "\(node.id) ran 0 tests, and skipped \(skipped > 0 ? String(skipped) : "all")\(quote); "
-      + remedy
-  }
-
   /// Each test that has failed is a finding of its own, so that a known one hides no other.
-  private func fail(at exit: ProgramExit, results: TestResults, reported: [TestResult]) {
+  private func fail(at exit: ProgramExit, with failures: [TestResults.Failure]) {
     guard verdicts.failure == nil else { return }
-    var failures: [TestResults.Failure] = results.failures
-    failures.link(to: reported)
     for failure in failures { failure.record(on: node) }
-    for test in failures.map(\.test) where reported.isEmpty {
-      group.results.append(TestResult(test.fullName, status: .failed, message: test.message ?? ""))
-    }
     defer { if !group.isDone { verdicts.goOnAfterFailedTest() } }
     verdicts.judgeSanitizers(of: node, under: .testPasses)
     if let symptom = StackDump.symptom(atEndOf: deadline.output.maskedLines) {
@@ -109,8 +72,10 @@ final class TestProgram: TestClient {
         .testPasses, with: symptom(of: exit, after: first), at: node,
         hints: first == nil ? exit.hints : [], quotesLog: first?.message == nil)
       further = Array(further.dropFirst())
-      // A runner that has died may not have come to its other tests, so its death is a finding too.
-      if first != nil, exit.end.exitCode == nil {
+      // A runner that has died may not have come to its other tests, so its death is a finding too,
+      // unless it died in a test, whose finding that is.
+      let hasDiedInTest: Bool = failures.contains { $0.test.status == .unfinished }
+      if first != nil, exit.end.exitCode == nil, !hasDiedInTest {
         let death: Symptom = symptom(of: exit, after: nil)
         further.append(Symptom(kind: death.kind, detail: death.kind, facts: death.facts))
       }
@@ -126,6 +91,10 @@ final class TestProgram: TestClient {
     facts.test = test
     if let test {
       return Symptom(kind: test.symptom, detail: "\(test.detail), and \(end)", facts: facts)
+    }
+    guard !exit.isSuccess else {
+      let detail: String = "counted a failed test that it did not name, and \(end)"
+      return Symptom(kind: "failed its test: it \(detail)", detail: detail, facts: facts)
     }
     facts.lastError = deadline.output.lastError
     let error: String = facts.lastError.map { " after \($0)" } ?? ""

@@ -1,0 +1,36 @@
+/// An environment variable through which a runner takes options, also when `make`, `tox` or a script starts it.
+package struct RunnerVariable: Equatable, Sendable {
+  package let name: String
+  /// What Orrery puts before the user's own value, which can therefore override it.
+  package let value: String
+  /// What stands between the two values; nil if the variable holds one value, so that the user's stays as it is.
+  package var separator: String? = " "
+
+  /// Returns the variable's value in a run, given the user's own.
+  package func value(adding own: String?) -> String {
+    guard let own, !own.isEmpty else { return value }
+    return separator.map { value + $0 + own } ?? own
+  }
+}
+
+/// Recognises the commands of test runners, and makes them report every test.
+package enum RunnerCommands {
+  /// The variables that make runners name every test and ignore cached results, whatever command starts them.
+  package static var variables: [RunnerVariable] { Runners.all.flatMap { $0.variables } }
+
+  /// The name of the runner that a command starts directly; nil if Orrery does not know the command.
+  package static func runner(of command: [String]) -> String? {
+    command.isEmpty ? nil : Runners.all.first { $0.isStarted(by: command) }?.name
+  }
+
+  /// Returns a command with the options that make its runner name every test; any other command stays as it is.
+  package static func namingEveryTest(in command: [String]) -> [String] {
+    guard !command.isEmpty else { return command }
+    return Runners.all.first { $0.isStarted(by: command) }?.namingEveryTest(in: command) ?? command
+  }
+}
+
+extension String {
+  /// The last component of a path, by which a program is recognised.
+  var programName: String { String(split(separator: "/").last ?? "") }
+}

@@ -1,0 +1,67 @@
+import ProtocolKit
+import Testing
+
+@testable import OrreryRunners
+
+/// Each test has one outcome in a run, and a pass needs evidence.
+struct SuiteOutcomeTests {
+  private static let docker = ["Cannot connect to the Docker daemon"]
+
+  @Test func `the limit on findings does not limit the outcomes`() {
+    let lines = (1...5_000).map { "\($0 % 2 == 0 ? "ok" : "not ok") \($0) - case \($0)" }
+    let outcome = SuiteOutcome(reading: "1..5000¶" + lines.joined(separator: "¶"))
+    #expect(outcome.tests.total { $0 == .failed } == 2_500)
+    #expect(outcome.tests.total { $0 == .passed } == 2_500)
+    #expect(outcome.failures.count == 101 && outcome.failures.last?.test.furtherTests == 2_400)
+  }
+
+  @Test func `what the totals have beyond the names is a remainder`() {
+    let log = "FAILED a.py::test_a - assert 0¶3 failed, 4 passed, 2 skipped in 0.01s"
+    #expect(
+      SuiteOutcome(reading: log).summary == [
+        "a.py::test_a failed", "4 passed", "2 failed", "2 skipped",
+      ])
+  }
+
+  @Test func `a report's flaky failure is a pass on a retry`() {
+    let report =
+      "<testcase name='a' classname='T'><flakyFailure>boom\n at x</flakyFailure></testcase>"
+    let outcome = SuiteOutcome(reading: "", reports: [report])
+    #expect(outcome.summary == ["T.a passed_on_retry"])
+    #expect(
+      outcome.failures.map(\.test.detail) == ["failed the test T.a, which passed on a retry: boom"])
+  }
+
+  @Test func `a test of both the log and a report counts once, and one of another runner is kept`()
+  {
+    let log =
+      "FAILED t.py::test_a¶PASSED t.py::test_b¶1 failed, 1 passed in 0.01s¶1..1¶ok 1 - other"
+    let report =
+      "<testcase classname='t' name='test_a'><failure/></testcase><testcase classname='t' name='test_b'/>"
+    let outcome = SuiteOutcome(reading: log, reports: [report])
+    #expect(outcome.summary == ["other passed", "t.test_a failed", "t.test_b passed"])
+    #expect(outcome.tests.map(\.logName?.name) == [nil, "t.py::test_a", "t.py::test_b"])
+  }
+
+  @Test(arguments: [
+    ("1..2¶ok 1 - a # SKIP @¶not ok 2 - b", ["a skipped", "b failed"]),
+    ("1..2¶# @¶ok 1 - a¶not ok 2 - b", ["a passed", "b failed"]),
+    ("1..2¶not ok 1 - a¶  error: @¶not ok 2 - b", ["a undecided", "b failed"]),
+    (
+      "=== RUN   TestA¶    a_test.go:1: @¶--- FAIL: TestA (0.00s)¶=== RUN   TestB¶--- FAIL: TestB (0.00s)¶FAIL",
+      ["TestA undecided", "TestB failed"]
+    ),
+  ])
+  func `an excuse covers only the test whose own failure has it`(log: String, expected: [String]) {
+    let outcome = SuiteOutcome(
+      reading: log.replacing("@", with: Self.docker[0]), excuses: Self.docker)
+    #expect(outcome.summary == expected)
+  }
+
+  @Test func `an excuse in a report covers its own case`() {
+    let report =
+      "<testcase name='a'><error>\(Self.docker[0])</error></testcase><testcase name='b'><failure/></testcase>"
+    let outcome = SuiteOutcome(reading: "", reports: [report], excuses: Self.docker)
+    #expect(outcome.summary == ["a undecided", "b failed"])
+  }
+}
