@@ -17,6 +17,9 @@ package struct Secrets: Hashable, Sendable {
     }
   }
 
+  /// Whether a secret is a short word or number, which also occurs by chance.
+  package static func isWord(_ text: String) -> Bool { SecretPattern(text).isWord }
+
   package var isEmpty: Bool { plain.isEmpty }
 
   /// A copy that does not mask short words such as `test` or `1234`, which also occur in Orrery's own sentences and in

@@ -71,7 +71,7 @@ package enum SecretValues {
     return found
   }
 
-  /// The password or token of each URL, and the values of parameters such as `password=`.
+  /// The password or token of each URL or data source name, and the values of parameters such as `password=`.
   private static func passwords(inConnectionString text: String) -> [String] {
     var found: [Substring] = []
     for url in text.split(separator: "://", omittingEmptySubsequences: false).dropFirst() {
@@ -88,7 +88,26 @@ package enum SecretValues {
       }
       found.append(parameter[sign...].dropFirst())
     }
-    return found.flatMap(spellings)
+    // A value may list several connection strings, or have one among other options.
+    let candidates: [Substring] = [text[...]] + text.split(whereSeparator: " ,\"'".contains)
+    return found.flatMap(spellings) + candidates.compactMap(password(inMySQLSource:))
+  }
+
+  /// The password in a data source name of Go's MySQL driver, `user:password@tcp(host)/db`, which escapes nothing.
+  ///
+  /// The protocol and the address are optional, and the password may contain any character.
+  private static func password(inMySQLSource text: Substring) -> String? {
+    let end: Substring.Index? = text.indices.last { place in
+      guard text[place] == "@" else { return false }
+      let rest: Substring = text[place...].dropFirst()
+      let network: Substring = rest.prefix { $0.isLetter || $0.isNumber || "-_".contains($0) }
+      let next: Character? = rest.dropFirst(network.count).first
+      return next == "(" || next == "/" && ["", "tcp", "unix"].contains(network)
+    }
+    guard let end, let colon = text[..<end].firstIndex(of: ":"), !text[..<colon].contains("/"),
+      !text[colon...].hasPrefix("://")
+    else { return nil }
+    return String(text[colon..<end].dropFirst())
   }
 
   /// As it is written, and without its percent escapes.

@@ -71,11 +71,10 @@ extension ServerOptions {
       .filter { $0.utf8.count >= 4 }
   }
 
-  /// Those of secret files, of inherited variables, and of a `.env` that programs may load by themselves.
+  /// Those of secret files, of inherited variables, and of the files such as `.env` that programs may load by themselves.
   private func otherSecrets(at place: StrictValue) throws(ScenarioError) -> [String] {
-    var beside: ComposeVariables = ComposeVariables()
-    _ = beside.read("\(plan.folder)/.env")
-    var found: [String] = beside.namedSecrets
+    let folders: [String] = [plan.folder] + programs.compactMap(\.layout.workspace)
+    var found: [String] = folders.flatMap(SecretVariable.secrets(ofFilesIn:))
     found += ComposeVariables(inheriting: programs.flatMap { $0.inherited ?? [] }).namedSecrets
     for program in programs where program.layout.workspace != nil {
       found += ComposeVariables(inheriting: program.inherited ?? []).tokens

@@ -177,7 +177,11 @@ struct ServerOptions: Sendable {
     programs.append(
       try ServerProgram(ofClient: &section, running: runner ?? http.map { _ in HTTPClient.command })
     )
-    _ = try section.optional("workspace")?.text()
+    let workspace: String? = try section.optional("workspace")?.text()
+    if let value = section.optional("substitute") {
+      programs[programs.count - 1].substitution = try Substitution(
+        value, hasWorkspace: workspace != nil)
+    }
     let role: StrictValue? = section.optional("servers")
     let used: [String] = roles.filter { !cluster.nodes(of: $0).isEmpty }
     let chosen: String? = try role?.choice(of: "role", among: used) ?? used.first

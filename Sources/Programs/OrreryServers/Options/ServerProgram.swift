@@ -68,6 +68,7 @@ struct ServerProgram: Hashable, Sendable {
   var secretFiles: [String] = []
   /// What its commands and `env` refer to, if they are written as in Compose.
   var variables: ComposeVariables?
+  var substitution: Substitution = Substitution()
 
   /// Whether it stands for an outside service.
   var isMock: Bool { service != nil }
@@ -161,9 +162,13 @@ struct ServerProgram: Hashable, Sendable {
         ofImage: isMain ? image.completing(own) : own, with: given, for: written, replies: replies)
     }
     var all: [Pair] = given
-    for pair in environment { all.append(Pair(name: pair.name, text: pair.text.expanding(all))) }
+    for pair in environment {
+      all.append(Pair(name: pair.name, text: substitution.apply(to: pair.text, with: all)))
+    }
     return ServerCommand(
-      written: written, words: HTTPClient.words(for: written) ?? written.map { $0.expanding(all) },
+      written: written,
+      words: HTTPClient.words(for: written)
+        ?? written.map { substitution.apply(to: $0, with: all) },
       environment: ServerEnvironment.variables(inheriting: inherited)
         + all.map { "\($0.name)=\($0.text)" }, replies: replies)
   }

@@ -76,8 +76,8 @@ struct TestCampaign {
     let options: [String] = [OptionName<String>.with, .faults].flatMap { option in
       context.arguments[option].map { ["--\(option.text)", $0] } ?? []
     }
-    let run: [String] = ["--replay", SeedText.format(seed), "--"] + context.arguments.words
-    return CommandText.line(["test"] + options + run, permissions: [])
+    let run: [String] = ["--replay", SeedText.format(seed)]
+    return CommandText.line(["test"] + options + run, running: context.arguments.words)
   }
 
   /// Prints the counts, a row for each flaky or failing test, and the notes about what was and was not tested.

@@ -20,6 +20,7 @@ struct TestCommand {
   func run() throws(CommandFailure) -> ExitCode {
     try refuseContradictions()
     try ProgramPermission.requireProgram(context.arguments.words[0])
+    CommandSecrets.current.warnOfEncodedSecrets(in: context.arguments.words)
     // The user has typed the command, and so allowed it.
     ProgramPermission.trustsNamedScenarios.store(true, ordering: .relaxed)
     let base: JSON5Value = try servers()

@@ -56,7 +56,7 @@ struct TestScenario {
   ///
   /// Another command gets another file, so that the replay commands of earlier ones stay true.
   func write() throws(CommandFailure) -> String {
-    let text: String = JSON5Writer.text(of: document)
+    let text: String = JSON5Writer.text(of: CommandSecrets.current.concealing(document))
     let path: String =
       "\(Self.folder)/\(name)-\(Digest(of: Array(text.utf8)).description.prefix(8)).json5"
     try OutputFile.write(text, to: path)

@@ -15,7 +15,11 @@ struct BuildFolder {
   var draft: String { scratch + "/draft" }
 
   init(of words: [String], named runner: String) throws(CommandFailure) {
-    let digest: Digest = Digest(of: Array(words.joined(separator: "\0").utf8))
+    // A checksum would give away a short password.
+    let named: [String] = words.map { word in
+      CommandSecrets.current.held(in: [word]).isEmpty ? word : CommandSecrets.current.scripted(word)
+    }
+    let digest: Digest = Digest(of: Array(named.joined(separator: "\0").utf8))
     path = "\(Self.root)/\(runner)-\(digest.description.prefix(8))"
     scratch = "\(Self.root)/scratch-\(getpid())"
     try OutputFile.write("*\n", to: Self.root + "/.gitignore")

@@ -40,7 +40,8 @@ enum NativeBuild {
     }
     guard child.wait() != .code(0) else { return lines }
     throw CommandFailure(
-      badInput: lines.filter { !isNoise($0) }.map { $0 + "\n" }.joined()
+      badInput: CommandSecrets.current.masking(
+        lines.filter { !isNoise($0) }.map { $0 + "\n" }.joined())
         + "\(Program.name) test: the build failed, so no test has run\n")
   }
 

@@ -1,5 +1,6 @@
 import OrreryRunners
 import Terminal
+import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
@@ -50,8 +51,10 @@ enum RecordedTests {
     chmod(folder.scratch + "/record", 0o755)
     try build(folder.scratch + "/record")
     var steps: [(name: String, text: String)] = []
+    var texts: [String] = []
     for var launch in launches(in: folder.scratch) {
       adjust(&launch)
+      texts += launch.arguments + launch.variables
       steps.append((name(of: launch), try step(launch, number: steps.count + 1, in: folder)))
     }
     guard !steps.isEmpty else {
@@ -59,9 +62,12 @@ enum RecordedTests {
         "\(Program.name) test: \(runner) has found no tests to run\n"
           + "  check the packages and options in the command\n", code: .inconclusive)
     }
-    try OutputFile.write(script(of: steps), to: folder.draft + "/run")
+    // The script is stored, so it gets the secrets as its arguments.
+    let secrets: [SecretVariable] = CommandSecrets.current.held(in: texts)
+    let head: String = secrets.enumerated().map { "\($1.name)=${\($0 + 1)}\n" }.joined()
+    try OutputFile.write(head + script(of: steps), to: folder.draft + "/run")
     try folder.publish()
-    return ["sh", folder.path + "/run"]
+    return ["sh", folder.path + "/run"] + secrets.map(\.value)
   }
 
   private static func script(of steps: [(name: String, text: String)]) -> String {
@@ -118,8 +124,9 @@ enum RecordedTests {
       else { throw BuildFolder.failure("\(folder.draft)/\(name)") }
       program = #""$top"/"# + NativeBuild.quoted("\(folder.path)/\(name)")
     }
-    let exports: [String] = launch.variables.map { "export \(NativeBuild.quoted($0))" }
-    let start: [String] = ["exec", program ?? ""] + launch.arguments.map(NativeBuild.quoted)
+    let spell: (String) -> String = CommandSecrets.current.scripted
+    let exports: [String] = launch.variables.map { "export \(spell($0))" }
+    let start: [String] = ["exec", program ?? ""] + launch.arguments.map(spell)
     return (["cd \(place)"] + exports + [start.joined(separator: " ")]).joined(separator: " &&\n  ")
   }
 
