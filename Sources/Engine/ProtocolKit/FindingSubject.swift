@@ -26,6 +26,8 @@ package struct FindingSubject: Codable, Hashable, Sendable {
   package var test: FailedTest?
   /// The tests that had begun and not ended when a test program hung; nil if the finding is no hang, or none had.
   package var interruptedTests: [TestName]?
+  /// How many failed tests the runner has counted and not named, if the finding stands for those.
+  package var unnamedFailures: Int?
   /// The last error that a test program logged, without its values, if the finding names no test.
   package var lastError: String?
   /// How the test program ended, if the finding says so.

@@ -130,7 +130,24 @@ package struct TestResults {
       }
       if failureLines[test] != nil, found.tests.last != test { found.tests.append(test) }
     }
+    found.tests += parents(failingOnlyWith: found.tests)
     return found
+  }
+
+  /// The failed tests of Go that have failed subtests, all of which are among some tests or such parents themselves.
+  private func parents(failingOnlyWith tests: [TestID]) -> [TestID] {
+    guard tests.contains(where: { $0.name.has("/") }) else { return [] }
+    let failed: [TestID] = Array(failureLines.keys)
+    var all: [TestID] = tests
+    // Subtests sort after their parent, so in reverse order they are settled first.
+    for index in failed.indices.reversed() where names.isGoTest(failed[index]) {
+      let subtests: [TestID] = failed[(index + 1)...].prefix {
+        $0.name.hasPrefix(failed[index].name)
+      }
+      .filter { GoTest.isSubtest($0, of: failed[index]) }
+      if !subtests.isEmpty, subtests.allSatisfy(all.contains) { all.append(failed[index]) }
+    }
+    return Array(all.dropFirst(tests.count))
   }
 
   private static func failureLines(in readings: [Attribution.Reading]) -> SortedMap<TestID, [Int]> {

@@ -71,9 +71,15 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "FILE", isRepeated: true,
-        help: "A --results file of fuzz --part K/N, or a directory of them.")
+        help: "A --results file of fuzz or test with --part K/N, or a directory of them.")
     ],
     options: [
+      .value(
+        .baseline, "FILE", .text,
+        help: "Label findings as new or known, against an earlier --results file."),
+      .value(
+        .failOn, "WHAT", .choice(FindingsPolicy.allCases.map(\.rawValue)),
+        help: "Which findings cause exit code 1 (default: any)."),
       .value(.junit, "FILE", .text, help: "Also write a JUnit XML report."),
       .value(.sarif, "FILE", .text, help: "Also write a SARIF report for code scanning."),
       .page(help: "Also write an HTML report."),

@@ -19,13 +19,27 @@ extension CommandSpecification {
         help: "Stop after this many runs (default: 100, or after a minute once 8 have ended)."),
       .value(.budget, "DURATION", .duration, help: "Stop after this time, such as 90s or 10m."),
       .value(.seed, "N", .seed, help: "The first seed; the others follow it."),
+      .value(
+        .seedFrom, "TEXT", .text, help: "Derive the first seed from a text, such as a commit hash."),
       .value(.replay, "SEED", .seed, help: "Repeat one run, with its output and its story."),
       .value(
         .faults, "PRESET", .choice(["production", "adversarial"]),
         help: "Inject the faults of a preset into the servers."),
       .value(
         .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
-      .value(.junit, "FILE", .text, help: "Also write a JUnit XML report."),
-    ],
+      .flag(
+        .nativeCheck,
+        help: "If tests always fail, run the command once on this machine; those that pass there "
+          + "are undecided."),
+    ] + optionsOfFuzz,
     example: "\(Program.name) test --runs 20 -- pytest tests/")
+
+  /// The options that mean the same for `test` as for `fuzz`.
+  private static var optionsOfFuzz: [OptionSpecification] {
+    let names: [String] = [
+      "part", "max-failures", "results", "resume", "baseline", "fail-on", "junit", "sarif",
+      "output",
+    ]
+    return fuzz.options.filter { names.contains($0.name) }
+  }
 }

@@ -149,6 +149,7 @@ enum FlagName: String, Sendable {
   case allowScenario = "allow-scenario"
   case requireServers = "require-servers"
   case coverage
+  case nativeCheck = "native-check"
   case earlyStop = "early-stop"
   case fullScreen = "full-screen"
   case inProcess = "in-process"

@@ -83,6 +83,11 @@ public struct CampaignResult: Codable, Sendable {
     for place in unsortedGroups.indices { unsortedGroups[place].note(obstacle, to: outcome) }
   }
 
+  /// Removes findings that have turned out to be no fault of the system.
+  package mutating func withdraw(_ signatures: [String]) {
+    unsortedGroups.removeAll { signatures.contains($0.example.signature) }
+  }
+
   /// How many runs reached each goal of any scenario, in the order of the scenario files.
   public private(set) var goals: [Goal]
   /// How often each kind of fault hit something.

@@ -2,7 +2,7 @@ import Determinism
 
 extension FixedWidthInteger {
   /// The sum of two counts, or the largest number if that is too large.
-  func saturatingSum(with other: Self) -> Self {
+  package func saturatingSum(with other: Self) -> Self {
     let (sum, overflows) = addingReportingOverflow(other)
     return overflows ? .max : sum
   }

@@ -96,10 +96,11 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
     if let troubles = outcome.clients {
       clients = ClientTally(troubles, seed: outcome.seed, ordinal: ordinal).merged(with: clients)
     }
-    // An undecided run shows nothing about a test, whatever its runner says.
-    if let results = outcome.tests, outcome.verdict != .unknown {
+    if let results = outcome.tests,
+      let run = SuiteTally(of: results, isUndecided: outcome.verdict == .unknown)
+    {
       note(results.map { TestTally($0, seed: outcome.seed, ordinal: ordinal) })
-      suite = SuiteTally(of: results).merged(with: suite)
+      suite = run.merged(with: suite)
     }
     for result in outcome.properties where result.kind != .sometimes {
       properties[place(of: result.name)].add(result)

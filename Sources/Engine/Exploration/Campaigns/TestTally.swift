@@ -136,8 +136,15 @@ package struct SuiteTally: Codable, Hashable, Sendable {
   package private(set) var unnamedSkipped: Extremes
   /// The number of runs with a failure that has no name.
   package private(set) var runsWithUnnamedFailure: Int
+  /// How many of the runs were undecided, because of some undecided tests or because all tests were skipped.
+  package private(set) var undecidedRuns: Int
 
-  init(of results: [TestResult]) {
+  /// Creates the tally of one run; nil if the run is undecided for a reason that casts doubt on all of its tests.
+  init?(of results: [TestResult], isUndecided: Bool) {
+    let statuses: [TestResult.Status] = results.map(\.status)
+    let isExplained: Bool = statuses.contains(.undecided) || statuses.allSatisfy { $0 == .skipped }
+    guard !isUndecided || isExplained && !statuses.contains(where: \.isFailure) else { return nil }
+    undecidedRuns = isUndecided ? 1 : 0
     let unnamed: [TestResult] = results.filter(\.name.isEmpty)
     let exactly = { (count: Int) in Extremes(least: count, most: count) }
     passed = exactly(results.total { $0 == .passed })
@@ -152,6 +159,7 @@ package struct SuiteTally: Codable, Hashable, Sendable {
   func merged(with other: SuiteTally?) -> SuiteTally {
     guard var both = other else { return self }
     both.runs = runs.saturatingSum(with: both.runs)
+    both.undecidedRuns = undecidedRuns.saturatingSum(with: both.undecidedRuns)
     both.passed = passed.including(both.passed)
     both.attempted = attempted.including(both.attempted)
     both.unnamedPassed = unnamedPassed.including(both.unnamedPassed)

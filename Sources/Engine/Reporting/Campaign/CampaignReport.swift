@@ -51,6 +51,8 @@ public enum CampaignReport {
     let virtual_ns: UInt64
     let unknown: Int
     let tests_run: Int?
+    let tests: [TestTableReport.Test]?
+    let unnamed_tests: [TestTableReport.Unnamed]?
     let findings: [Entry]
     let goals: [String: Int]
     let missed_goals: [String]
@@ -95,6 +97,12 @@ public enum CampaignReport {
       digest = Digest(resuming: result.digestSum).description
       virtual_ns = UInt64(max(0, result.virtualTime.count))
       (unknown, tests_run) = (result.unknown.count, review.testsRun)
+      let tables: [TestTable] = review.testTables
+      let unnamed: [TestTableReport.Unnamed] = tables.compactMap(TestTableReport.Unnamed.init)
+      let named: [TestTableReport.Test] = tables.flatMap { table in
+        table.tests.map { TestTableReport.Test($0, in: table) }
+      }
+      (tests, unnamed_tests) = (tables.isEmpty ? nil : named, unnamed.isEmpty ? nil : unnamed)
       findings = result.groups.map { group in
         Entry(
           signature: group.example.signature, property: group.example.property,

@@ -1,10 +1,11 @@
 public import Exploration
+package import ProtocolKit
 import Terminal
 
 /// The result of a campaign with all else that decides its exit code, so that every report agrees with that.
 public struct CampaignReview {
   /// What the runs showed.
-  public let result: CampaignResult
+  public private(set) var result: CampaignResult
   /// What was checked beside the runs.
   public var checks: [SideCheck] = []
   /// Work that is missing from the result, such as a part or the rest of an interrupted campaign.
@@ -17,6 +18,12 @@ public struct CampaignReview {
   public var failsOnKnown = true
   /// The command that repeats the run of a scenario and a seed.
   public var replayOfRun: (String, UInt64) -> String = { "\($0)@\(RunReport.seedText($1))" }
+  /// The command that repeats the example of a finding, if that can say more than `replayOfRun`.
+  package var replayOfFinding: ((CampaignResult.Group) -> String)?
+  /// Whether the tests were also run once without Orrery.
+  package private(set) var hasNativeCheck: Bool = false
+  /// The tests that failed in every run and passed in that native run.
+  private(set) var testsThatPassNatively: Set<TestName> = []
   /// The scenarios whose seeds do not repeat their runs, for which `replayOfRun` gives a shell comment.
   package var unreplayableScenarios: [String] = []
   /// A path as the root of the repository sees it.
@@ -87,6 +94,19 @@ public struct CampaignReview {
   /// Whether the baseline has a finding; nil without a baseline.
   func isKnown(_ group: CampaignResult.Group) -> Bool? {
     baseline.map(group.example.isAmong)
+  }
+
+  /// Whether the baseline has all of some findings; nil without a baseline, or if there are none.
+  func areKnown(_ groups: [CampaignResult.Group]) -> Bool? {
+    baseline == nil || groups.isEmpty ? nil : groups.allSatisfy { isKnown($0) == true }
+  }
+
+  /// Takes in the result of a native run: some tests, and the findings about them, show only a limit of Orrery.
+  package mutating func noteNativeCheck(passing tests: [TestName], withdrawing signatures: [String])
+  {
+    hasNativeCheck = true
+    testsThatPassNatively = Set(tests)
+    result.withdraw(signatures)
   }
 
   /// Whether a finding is reported without failing the campaign.

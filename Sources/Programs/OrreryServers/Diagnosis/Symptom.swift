@@ -19,6 +19,16 @@ extension Symptom {
     facts.test = test
   }
 
+  /// Creates the symptom of failed tests that their runner has counted and not named.
+  ///
+  /// Their number is part of the signature, so that a baseline does not hide one more.
+  init(unnamedFailures count: Int) {
+    let kind: String =
+      "failed \(count) \(count == 1 ? "test" : "tests") that its runner did not name"
+    self.init(kind: kind, detail: kind)
+    facts.unnamedFailures = count
+  }
+
   /// Creates the symptom of a program that has stopped making progress.
   init(hang kind: String, detail: String) {
     self.init(kind: kind, detail: detail)

@@ -19,6 +19,8 @@ struct CampaignExtent {
   let deadline: Date?
   /// The signatures that do not fail the campaign, and so do not count towards its limit on failures.
   var tolerated: [String] = []
+  /// See `CampaignOptions.forecast`.
+  let forecast: (TimeInterval) -> String?
   private let mostFailures: Int
   /// How many seconds shrinking may take for each finding.
   private let secondsToShrink: TimeInterval
@@ -33,7 +35,7 @@ struct CampaignExtent {
     deadline = limits.seconds.map(began.addingTimeInterval)
     mostFailures = options.mostFailures ?? .max
     secondsToShrink = options.timeToShrink?.timeInterval ?? 0
-    callersReasonToStop = options.reasonToStop
+    (callersReasonToStop, forecast) = (options.reasonToStop, options.forecast)
     behaviours = (0, began)
     seeds =
       options.seeds ?? earlier.flatMap { CampaignSeeds(option: $0.header.seeds) }

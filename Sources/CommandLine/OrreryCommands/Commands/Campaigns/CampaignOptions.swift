@@ -62,6 +62,10 @@ struct CampaignOptions {
   var reports: ReportPaths = ReportPaths()
   /// Whether stderr gets a first line with the scenarios, the seeds and the number of workers.
   var printsHeading: Bool = true
+  /// Gets the seconds until the first run had ended, and returns a line for stderr about the time to expect, or nil.
+  var forecast: (TimeInterval) -> String? = { _ in nil }
+  /// For a campaign of `orrery test`, the command that all reports give for repeating a run.
+  var testReplay: TestReplayCommand?
 
   init(of scenarios: Scenarios) { self.scenarios = scenarios }
 

@@ -50,6 +50,12 @@ struct CampaignProgress {
     guard !context.options.isQuiet || context.options.runner != nil else { return }
     let now = Date()
     cluster = RunProgress.feed.take()?.text ?? cluster
+    if lastRun.count == earlierRuns, result.runs > earlierRuns,
+      let forecast = extent.forecast(now.timeIntervalSince(began))
+    {
+      StandardError.writeVerbatim(line.clear())
+      write("\(clock(now)) \(forecast)\n")
+    }
     if result.runs != lastRun.count { (lastRun, cluster) = ((result.runs, now), nil) }
     guard context.options.runner == nil else { return report(result, at: now) }
     let isFirst: Bool = cluster != nil && lastPlainLine == began

@@ -37,6 +37,8 @@ struct CampaignHeader: Codable {
   let product_settings: [String: [String: String]]?
   /// What the runs of each scenario of external programs depend on; absent without any.
   let programs: [String: ProgramRecord]?
+  /// The options and the command of `orrery test`; absent for any other campaign.
+  let test: TestReplayCommand?
 
   init(_ files: [ScenarioFile], extent: CampaignExtent, options: CampaignOptions) {
     scenarios = files.map(\.scenario.name)
@@ -44,6 +46,7 @@ struct CampaignHeader: Codable {
     self.files = files.map(\.path)
     seeds = extent.seeds.option
     jobs = options.jobs
+    test = options.testReplay
     part = extent.part
     digests = files.map(\.digest.description)
     limits = extent.limits
@@ -92,8 +95,9 @@ struct CampaignHeader: Codable {
     review.unreplayableScenarios = unreplayable
     review.replayOfRun = { scenario, seed in
       guard !unreplayable.contains(scenario) else { return "# not replayable" }
-      return replay(run(of: scenario, seed: seed))
+      return test?.text(seed: seed) ?? replay(run(of: scenario, seed: seed))
     }
+    if test != nil { review.replayOfFinding = replay }
     review.productNames = (product_settings ?? [:]).mapValues(ProductNames.init)
     review.runsForValues = (boots ?? [:]).compactMapValues(\.runs_for_values)
     review.repositoryPath = RepositoryRoot().relative
@@ -107,7 +111,7 @@ struct CampaignHeader: Codable {
     }
     let run = example(of: group)
     guard group.example.isExhaustion, !run_limits.isEmpty else {
-      return replay(run)
+      return test?.text(for: group.example) ?? replay(run)
     }
     // A run that was ended for its time or memory does not fail without the same limits.
     return command(of: [run.scenario], seeds: CampaignSeeds.range(run.seed...run.seed).option)

@@ -32,15 +32,30 @@ struct MergeCommand {
     let header = parts[0].header
     var review = header.review(of: result)
     review.omissions = Self.omissions(in: parts)
-    let effort = TextLayout.counted(parts.count, noun: "part")
+    let baseline: Baseline? = try Baseline(at: context.arguments[.baseline])
+    let policy: FindingsPolicy = context.arguments[.failOn].flatMap(FindingsPolicy.init) ?? .any
+    if policy == .new { review.omissions += baseline?.gaps(in: result) ?? [] }
+    (review.baseline, review.failsOnKnown) = (baseline?.signatures, policy == .any)
+    writeSummary(review, of: header, effort: TextLayout.counted(parts.count, noun: "part"))
+    baseline?.show(result, in: context)
+    try outputs.write(review, of: header)
+    for omission in review.omissions { StandardError.write(omission + "\n") }
+    let isTolerated: Bool = !result.groups.isEmpty && !policy.isBroken(by: result, since: baseline)
+    return .worst([
+      isTolerated ? .clean : RunCommand.code(of: result.verdict),
+      review.omissions.isEmpty ? .clean : .inconclusive,
+    ])
+  }
+
+  /// Prints the table of tests for the shards of `orrery test`, and otherwise the summary of `fuzz`.
+  private func writeSummary(_ review: CampaignReview, of header: CampaignHeader, effort: String) {
+    let isForPeople: Bool = !context.options.wantsJSON && !context.options.wantsPlain
+    if header.test != nil, review.result.judged.count == 1, isForPeople {
+      return TestSummary(review, in: context).write(effort: effort)
+    }
     let text = CampaignText(review, in: context, effort: effort, replay: header.replay)
     text.write()
     text.writeNextStep()
-    try outputs.write(review, of: header)
-    for omission in review.omissions { StandardError.write(omission + "\n") }
-    return .worst([
-      RunCommand.code(of: result.verdict), review.omissions.isEmpty ? .clean : .inconclusive,
-    ])
   }
 
   /// The findings of every part are true, but a seed may repeat only where its part ran.

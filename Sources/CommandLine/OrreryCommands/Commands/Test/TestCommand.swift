@@ -47,7 +47,10 @@ struct TestCommand {
   }
 
   private func refuseContradictions() throws(CommandFailure) {
-    let ofCampaigns: [String] = ["runs", "for", "seed", "jobs", "junit"]
+    let ofCampaigns: [String] = [
+      "runs", "for", "seed", "seed-from", "jobs", "native-check", "part", "max-failures", "results",
+      "resume", "baseline", "fail-on", "junit", "sarif", "output",
+    ]
     guard context.arguments[.replay] != nil,
       let rival = context.arguments.givenOptions.first(where: ofCampaigns.contains)
     else { return }

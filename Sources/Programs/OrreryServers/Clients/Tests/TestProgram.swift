@@ -40,7 +40,7 @@ final class TestProgram: TestClient {
     } else if hasSanitizerReport || !exit.isSuccess
       || outcome.tests.contains(where: \.status.isFailure)
     {
-      fail(at: exit, with: outcome.failures)
+      fail(at: exit, with: outcome)
     }
     judgeHistory()
   }
@@ -57,8 +57,10 @@ final class TestProgram: TestClient {
   }
 
   /// Each test that has failed is a finding of its own, so that a known one hides no other.
-  private func fail(at exit: ProgramExit, with failures: [TestResults.Failure]) {
+  private func fail(at exit: ProgramExit, with outcome: SuiteOutcome) {
     guard verdicts.failure == nil else { return }
+    let failures: [TestResults.Failure] = outcome.failures
+    let unnamed: Int = outcome.tests.filter(\.name.isEmpty).total(where: \.isFailure)
     for failure in failures { failure.record(on: node) }
     defer { if !group.isDone { verdicts.goOnAfterFailedTest() } }
     verdicts.judgeSanitizers(of: node, under: .testPasses)
@@ -66,10 +68,16 @@ final class TestProgram: TestClient {
       verdicts.record(symptom, of: node, under: .testPasses)
     }
     var further: [Symptom] = failures.map { Symptom($0.test) }
+    // The finding of a plain exit code stands for unnamed failures, but a named test must not hide them.
+    let isPlainExit: Bool = verdicts.failure == nil && failures.isEmpty && !exit.isSuccess
+    if unnamed > 0, !isPlainExit { further.append(Symptom(unnamedFailures: unnamed)) }
     if verdicts.failure == nil {
       let first: FailedTest? = failures.first?.test
+      var main: Symptom =
+        first == nil && exit.isSuccess ? further[0] : symptom(of: exit, after: first)
+      if isPlainExit, unnamed > 0 { main.facts.unnamedFailures = unnamed }
       verdicts.fail(
-        .testPasses, with: symptom(of: exit, after: first), at: node,
+        .testPasses, with: main, at: node,
         hints: first == nil ? exit.hints : [], quotesLog: first?.message == nil)
       further = Array(further.dropFirst())
       // A runner that has died may not have come to its other tests, so its death is a finding too,
@@ -91,10 +99,6 @@ final class TestProgram: TestClient {
     facts.test = test
     if let test {
       return Symptom(kind: test.symptom, detail: "\(test.detail), and \(end)", facts: facts)
-    }
-    guard !exit.isSuccess else {
-      let detail: String = "counted a failed test that it did not name, and \(end)"
-      return Symptom(kind: "failed its test: it \(detail)", detail: detail, facts: facts)
     }
     facts.lastError = deadline.output.lastError
     let error: String = facts.lastError.map { " after \($0)" } ?? ""

@@ -1,0 +1,31 @@
+import Exploration
+import ProtocolKit
+import Terminal
+
+/// The command that repeats a run of `orrery test`; a campaign's header keeps it, so that `merge` can print it too.
+///
+/// It names no file of Orrery's, so it also works in another checkout, and it builds the tests anew.
+struct TestReplayCommand: Codable {
+  /// The options of `orrery test` that decide a run.
+  let options: [String]
+  /// The user's test command as it is typed into a shell, with each secret spelled as its variable.
+  private let command: String
+
+  init(options: [String], command: [String]) {
+    self.options = options
+    self.command = command.map(CommandSecrets.current.typed).joined(separator: " ")
+  }
+
+  /// The command for a seed; `test` names the failed test whose story it is to tell.
+  func text(seed: UInt64, test: String? = nil) -> String {
+    let choice: [String] = test.map { $0.hasPrefix("-") ? ["--test=" + $0] : ["--test", $0] } ?? []
+    let run: [String] = ["--replay", SeedText.format(seed)] + choice + ["--"]
+    return CommandText.line(["test"] + options + run, permissions: []) + " " + command
+  }
+
+  /// The command that repeats the example of a finding, and names its test unless that is the run's first finding.
+  func text(for finding: Finding) -> String {
+    let test: FailedTest? = finding.isFurther == true ? finding.subject?.test : nil
+    return text(seed: finding.seed, test: test?.furtherTests == nil ? test?.fullName : nil)
+  }
+}

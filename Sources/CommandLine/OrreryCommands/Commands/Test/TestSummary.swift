@@ -1,0 +1,108 @@
+import Exploration
+import Reporting
+import Terminal
+
+/// Prints the answer of `orrery test`: the counts, a row for each failing test, and what was and was not tested.
+struct TestSummary {
+  /// The summary shows this many failing tests, to stay readable; `--json` and `--junit` list all.
+  private static let mostRows: Int = 20
+  /// The summary shows this many of the ways in which one test fails.
+  private static let mostExamples: Int = 3
+  /// The summary names this many of the tests that pass, are skipped or are undecided.
+  private static let mostNames: Int = 6
+
+  private let review: CampaignReview
+  private let context: CommandContext
+  private let table: TestTable
+  private let rows: [TestTable.Row]
+  private let text: LabelledText
+
+  /// Takes the review of a campaign of `orrery test`, which has one scenario.
+  init(_ review: CampaignReview, in context: CommandContext) {
+    precondition(review.result.judged.count == 1, "a test command is one scenario")
+    self.review = review
+    self.context = context
+    table = TestTable(of: review.result.judged[0], in: review)
+    rows = table.rows
+    text = LabelledText(context: context, margin: 0, indent: 10)
+  }
+
+  /// Prints the summary; `effort` says what the campaign took.
+  func write(effort: String) {
+    let isPass: Bool = rows.isEmpty && review.gaps.isEmpty
+    let verdict: [String] = !rows.isEmpty ? [] : isPass ? ["no failures"] : ["inconclusive"]
+    let style: Style = isPass ? .ok : rows.allSatisfy { $0.isKnown == true } ? .caution : .failure
+    let counts: String = (verdict + table.headline(with: rows)).joined(separator: ", ")
+    context.print(
+      context.palette.apply(style, to: counts)
+        + " (\(TextLayout.counted(review.result.runs, noun: "run")), \(effort))")
+    if let doubt = table.doubt { text.write("doubt", sentences: ["\(PrintableText(doubt))."]) }
+    for row in rows.prefix(Self.mostRows) {
+      context.print()
+      text.write(
+        row.standing == .flaky ? "flaky" : "fails", lines: lines(of: row),
+        style: row.isKnown == true ? .caution : .failure)
+    }
+    let notes: [(label: String, sentences: [String])] = notes
+    if !notes.isEmpty { context.print() }
+    for (label, sentences) in notes { text.write(label, sentences: sentences) }
+    if let run = review.result.firstUnknownRun {
+      text.write("", lines: [review.replayOfRun(run.scenario, run.seed)])
+    }
+  }
+
+  private func lines(of row: TestTable.Row) -> [String] {
+    let wrap = { (words: String) -> [String] in
+      words.isEmpty ? [] : TextLayout.wrap("\(PrintableText(words))", width: text.width)
+    }
+    let examples: [String] = row.examples.prefix(Self.mostExamples).flatMap { example in
+      let obstacle: [String]? = example.obstacle.map {
+        $0.lines.flatMap(wrap) + ["seed \(SeedText.format(example.seed))"]
+      }
+      return wrap(example.text) + (obstacle ?? [example.replay])
+    }
+    let state: String = row.isKnown.map { $0 ? "known: " : "new: " } ?? ""
+    return wrap(row.name) + wrap(state + row.rate) + examples
+  }
+
+  /// The first few names of the tests with a standing, as one sentence; none if there are no such tests.
+  private func names(of standing: TestTable.Standing, after opening: String = "") -> [String] {
+    let all: [String] = table.tests.filter { $0.standing == standing }.map(\.name)
+    let shown: [String] = TextLayout.first(Self.mostNames, of: all).map { "\(PrintableText($0))" }
+    return all.isEmpty ? [] : [opening + shown.joined(separator: ", ")]
+  }
+
+  /// What the runner has counted as passed without naming it, or that it has counted nothing.
+  private var unnamedPasses: [String] {
+    if table.unnamed == nil, table.tests.isEmpty, rows.isEmpty, table.runs > 0 {
+      return ["the command, by its exit code; its output has no count of tests"]
+    }
+    let hasUnnamed: Bool = table.unnamed?.passed ?? 0 > 0
+    return hasUnnamed ? ["tests that the runner counts and does not name"] : []
+  }
+
+  private var notes: [(label: String, sentences: [String])] {
+    let omitted: Int = rows.count - Self.mostRows
+    let hits: [String] = review.result.faults.filter { $0.count > 0 }.map {
+      "\($0.name) \($0.count)"
+    }
+    let advice: String =
+      "A test that always fails may need what a simulated machine lacks, such as the internet or a "
+      + "server of yours; --native-check runs the tests once without \(Program.name) to tell."
+    let needsAdvice: Bool =
+      table.runs > 1 && !review.hasNativeCheck
+      && rows.contains { $0.standing == .alwaysFails && $0.isKnown != true }
+    let gaps: [String] =
+      rows.isEmpty || review.result.unknown.count > 0 ? review.gaps : review.omissions
+    let partial: [String] = names(of: .passesWhenRun, after: "in the runs that ran them: ")
+    let all: [(String, [String])] = [
+      ("fails", omitted > 0 ? ["\(omitted) more, which --json and --junit list"] : []),
+      ("passes", names(of: .alwaysPasses) + partial + unnamedPasses),
+      ("skipped", names(of: .skipped)),
+      ("faults", hits.isEmpty ? [] : [hits.joined(separator: ", ")]),
+      ("note", needsAdvice ? [advice] : []), ("untested", review.unexplored),
+      ("undecided", names(of: .undecided) + gaps),
+    ]
+    return all.filter { !$1.isEmpty }
+  }
+}

@@ -1,0 +1,54 @@
+import Exploration
+import ProtocolKit
+import Terminal
+
+extension JUnitReport {
+  /// A suite with a case for each test that the test programs of a scenario have reported; none without any.
+  static func tests(of judged: CampaignResult.Judged, in review: CampaignReview) -> [JUnitSuite] {
+    guard judged.tally?.tests != nil else { return [] }
+    let table: TestTable = TestTable(of: judged, in: review)
+    let named: [JUnitSuite.Case] = table.tests.map { test in
+      JUnitSuite.Case(
+        name: test.tally.name, elements: [element(of: test, in: table)],
+        group: test.tally.group.isEmpty ? nil : test.tally.group)
+    }
+    let cases: [JUnitSuite.Case] = named + remainders(in: table)
+    guard !cases.isEmpty else { return [] }
+    let headline: String = table.headline(with: table.rows).joined(separator: ", ")
+    return [JUnitSuite(name: "\(judged.scenario) tests", cases: cases, output: headline)]
+  }
+
+  private static func element(of test: TestTable.Test, in table: TestTable) -> JUnitSuite.Element {
+    let rate: String = table.rate(of: test)
+    if test.standing.isFailing {
+      let isTolerated: Bool = test.isKnown == true && !table.review.failsOnKnown
+      let message: String = test.tally.failure?.message ?? ""
+      return JUnitSuite.Element(
+        isTolerated ? .skipped : .failure,
+        message: (isTolerated ? "known: " : "") + (message.isEmpty ? rate : message),
+        text: "\(rate)\n\(table.replay(of: test) ?? "")")
+    }
+    if test.standing == .undecided {
+      let message: String = "it fails for a reason that is Orrery's, and not the test's"
+      return JUnitSuite.Element(.error, type: "inconclusive", message: message, text: rate)
+    }
+    return test.standing == .skipped
+      ? JUnitSuite.Element(.skipped, message: test.tally.skipReason ?? rate)
+      : JUnitSuite.Element(.output, message: rate)
+  }
+
+  /// One case for the failed tests that have no names, and one for the skipped ones.
+  private static func remainders(in table: TestTable) -> [JUnitSuite.Case] {
+    let failed: [JUnitSuite.Case] = table.rows.filter(\.isUnnamed).map { row in
+      let isTolerated: Bool = row.isKnown == true && !table.review.failsOnKnown
+      let element: JUnitSuite.Element = JUnitSuite.Element(
+        isTolerated ? .skipped : .failure, message: (isTolerated ? "known: " : "") + row.name,
+        text: "\(row.rate)\n\(row.examples.first?.replay ?? "")")
+      return JUnitSuite.Case(name: "failed tests without names", elements: [element])
+    }
+    guard let count = table.suite?.unnamedSkipped.most, count > 0 else { return failed }
+    let message: String = "\(count) skipped" + (table.unnamed?.skipReason.map { ": \($0)" } ?? "")
+    let skip: JUnitSuite.Element = JUnitSuite.Element(.skipped, message: message)
+    return failed + [JUnitSuite.Case(name: "skipped tests without names", elements: [skip])]
+  }
+}

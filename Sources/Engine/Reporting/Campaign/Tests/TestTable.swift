@@ -1,0 +1,177 @@
+import Determinism
+package import Exploration
+import ProtocolKit
+
+/// What a campaign says of each test of one scenario's test programs; the summary, JSON and JUnit all show this.
+package struct TestTable {
+  /// How a test fared in all judged runs together.
+  package enum Standing: String, Encodable {
+    /// It failed in some runs and passed in others, or passed only when its runner retried it.
+    case flaky
+    case alwaysFails = "always_fails"
+    /// It never passed, and some runs skipped it or did not reach it.
+    case failsWhenRun = "fails_when_run"
+    case alwaysPasses = "always_passes"
+    /// It never failed, and some runs skipped it or did not reach it.
+    case passesWhenRun = "passes_when_run"
+    case skipped
+    /// It failed only for reasons that are Orrery's.
+    case undecided
+
+    package var isFailing: Bool { self == .flaky || self == .alwaysFails || self == .failsWhenRun }
+  }
+
+  /// A test that its runner has named.
+  package struct Test {
+    package let tally: TestTally
+    /// The name with as much of its group as tells it from the other tests.
+    package let name: String
+    package let standing: Standing
+    /// The findings that are failures of this test.
+    package let findings: [CampaignResult.Group]
+    /// Whether the baseline has all of those findings; nil without a baseline, and for a test that never failed.
+    package let isKnown: Bool?
+  }
+
+  /// The named tests, in the order of their groups and names.
+  package let tests: [Test]
+  /// The findings that are about no single test, such as a crash before the first test.
+  package let otherFindings: [CampaignResult.Group]
+  /// The number of runs that count: those with a verdict, and those in which only some tests were undecided.
+  package let runs: Int
+  /// The tests that runners have counted and not named, summed over the runs; nil if there are none.
+  package let unnamed: TestTally?
+  /// The extremes of the numbers of tests in one run; nil if no run has reported a test.
+  package let suite: SuiteTally?
+  /// What Orrery has refused in a failing run; any test of that run may have met it.
+  package let doubt: String?
+  /// Whether a run that does not name a test has not reached it; otherwise the test may have passed without a name.
+  let namesPasses: Bool
+  let scenario: String
+  let review: CampaignReview
+
+  package init(of judged: CampaignResult.Judged, in review: CampaignReview) {
+    let result: CampaignResult = review.result
+    let groups: [CampaignResult.Group] = result.groups.filter { $0.scenario == judged.scenario }
+    let all: [TestTally] = judged.tally?.tests ?? []
+    (self.review, scenario, suite) = (review, judged.scenario, judged.tally?.suite)
+    unnamed = all.first(where: \.name.isEmpty)
+    doubt = groups.lazy.compactMap(\.example.subject?.doubt).first
+    // Undecided runs are counted for the whole campaign, and not for each scenario.
+    let runs: Int =
+      result.judged.count == 1
+      ? result.runs - result.unknown.count + (suite?.undecidedRuns ?? 0)
+      : suite?.runs ?? judged.tally?.runs ?? 0
+    let named: [TestTally] = Self.joiningSpellings(of: all.filter { !$0.name.isEmpty }, in: runs)
+    let namesPasses: Bool = unnamed?.passed ?? 0 == 0 && named.contains { $0.passed > 0 }
+    let namesakes: [String: Int] = Dictionary(named.map { ($0.name, 1) }, uniquingKeysWith: +)
+    let shared: [CampaignResult.Group] = groups.filter(\.standsForFurtherTests)
+    (self.runs, self.namesPasses) = (runs, namesPasses)
+    tests = named.map { tally in
+      let own: [CampaignResult.Group] =
+        tally.failed == 0 ? [] : groups.filter { tally.isSubject(of: $0.example) }
+      let findings: [CampaignResult.Group] = own.isEmpty && tally.failed > 0 ? shared : own
+      let isUnique: Bool = tally.group.isEmpty || namesakes[tally.name] == 1
+      return Test(
+        tally: tally,
+        name: tally.isFromReport == true
+          ? tally.id.dotted : isUnique ? tally.name : "\(tally.name) (\(tally.group))",
+        standing: review.testsThatPassNatively.contains(tally.id)
+          ? .undecided : Self.standing(of: tally, in: runs, namesPasses: namesPasses),
+        findings: findings, isKnown: review.areKnown(findings))
+    }
+    let failing: [TestTally] = named.filter { $0.failed > 0 }
+    otherFindings = groups.filter { group in
+      !group.standsForFurtherTests && !failing.contains { $0.isSubject(of: group.example) }
+    }
+  }
+
+  private static func standing(of test: TestTally, in runs: Int, namesPasses: Bool) -> Standing {
+    if test.failed > 0 {
+      let mayHavePassed: Bool = !namesPasses && test.mentions < runs
+      if test.passed > 0 || test.runs(with: .passedOnRetry) > 0 || mayHavePassed { return .flaky }
+      return test.failed >= runs ? .alwaysFails : .failsWhenRun
+    }
+    if test.runs(with: .undecided) > 0 { return .undecided }
+    return test.passed == 0 ? .skipped : test.passed >= runs ? .alwaysPasses : .passesWhenRun
+  }
+
+  /// Joins the tallies that one test has under two names, because some runs ended early.
+  ///
+  /// Such a run leaves no JUnit report, so only the log names its tests, and may not have said what their package is.
+  private static func joiningSpellings(of tallies: [TestTally], in runs: Int) -> [TestTally] {
+    var byLogName: [TestName: [Int]] = [:]
+    for (index, tally) in tallies.enumerated() {
+      if let name = tally.logName { byLogName[name, default: []].append(index) }
+      let inLog: TestName = tally.logName ?? tally.id
+      if !inLog.group.isEmpty { byLogName[TestName(inLog.name), default: []].append(index) }
+    }
+    var joined: [TestTally?] = tallies
+    for (index, tally) in tallies.enumerated() where tally.isFromReport != true {
+      guard let others = byLogName[tally.id], others.count == 1, let other = joined[others[0]],
+        let own = joined[index], other.mentions <= runs - own.mentions
+      else { continue }
+      joined[others[0]]?.merge(own)
+      joined[index] = nil
+    }
+    return joined.compactMap(\.self)
+  }
+
+  /// The number of runs that ended before a test; nil if the runner does not name the tests that pass.
+  package func runsThatMissed(_ test: Test) -> Int? {
+    namesPasses ? max(0, runs - test.tally.mentions) : nil
+  }
+
+  /// How many tests passed in every run; nil if the runner's counts and names do not tell.
+  package var alwaysPassing: Int? {
+    guard let suite, suite.unnamedPassed.most > 0 else {
+      return tests.count { $0.standing == .alwaysPasses }
+    }
+    // If every run has attempted equally many tests and named all that failed, then the others have always passed.
+    guard suite.runs == runs, suite.attempted.least == suite.attempted.most else { return nil }
+    guard runs > 1 else { return suite.passed.least }
+    guard suite.unnamedFailed.most == 0 else { return nil }
+    return max(
+      0, suite.attempted.most - tests.count { $0.standing.isFailing || $0.standing == .undecided })
+  }
+
+  /// How many tests no run has attempted, including the most that one run has skipped without naming them.
+  package var skipped: Int {
+    tests.count { $0.standing == .skipped } + (suite?.unnamedSkipped.most ?? 0)
+  }
+
+  /// The reason that most of the skipped tests have given; nil if none has given one.
+  package var skipReason: String? {
+    let named: [(String, Int)] = tests.filter { $0.standing == .skipped }
+      .compactMap { test in test.tally.skipReason.map { ($0, 1) } }
+    let others: [(String, Int)] =
+      unnamed?.skipReason.map { [($0, suite?.unnamedSkipped.most ?? 0)] } ?? []
+    let counts: [String: Int] = Dictionary(named + others, uniquingKeysWith: +)
+    return (named + others).map(\.0).min { (counts[$1] ?? 0, $0) < (counts[$0] ?? 0, $1) }
+  }
+
+  /// The command that repeats the first failure of a test; nil if it has never failed.
+  package func replay(of test: Test) -> String? {
+    let own: CampaignResult.Group? = test.findings.first { !$0.standsForFurtherTests }
+    return own.map(replay) ?? test.tally.failure.map { review.replayOfRun(scenario, $0.seed) }
+  }
+
+  /// The command that repeats the example of a finding, and tells its story.
+  func replay(_ group: CampaignResult.Group) -> String {
+    review.replayOfFinding?(group) ?? review.replayOfRun(scenario, group.example.seed)
+  }
+}
+
+extension TestTally {
+  /// The number of runs that have reported any outcome for the test.
+  var mentions: Int {
+    [failed, runs(with: .skipped), runs(with: .undecided)].reduce(passed) {
+      $0.saturatingSum(with: $1)
+    }
+  }
+}
+
+extension CampaignResult.Group {
+  /// Whether this is the one finding of all failed tests beyond the limit on a run's findings.
+  var standsForFurtherTests: Bool { example.subject?.test?.furtherTests != nil }
+}

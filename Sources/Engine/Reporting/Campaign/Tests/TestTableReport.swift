@@ -1,0 +1,65 @@
+import Exploration
+import ProtocolKit
+
+/// The table of a campaign's tests, as JSON shows it; scripts rely on these names.
+enum TestTableReport {
+  /// A test that its runner has named; a field that does not apply is absent.
+  struct Test: Encodable {
+    /// The number of runs with each outcome.
+    struct Runs: Encodable {
+      let passed: Int
+      let failed: Int
+      let passed_on_retry: Int
+      let unfinished: Int
+      let skipped: Int
+      let undecided: Int
+      let not_reached: Int?
+    }
+
+    let scenario: String
+    let suite: String?
+    let name: String
+    let outcome: TestTable.Standing
+    let runs: Runs
+    let failure_rate: Double
+    let seeds: [String]
+    let message: String?
+    let skip_reason: String?
+    let signatures: [String]?
+    let known: Bool?
+    let replay: String?
+
+    init(_ test: TestTable.Test, in table: TestTable) {
+      let tally: TestTally = test.tally
+      (scenario, name, outcome) = (table.scenario, tally.name, test.standing)
+      suite = tally.group.isEmpty ? nil : tally.group
+      runs = Runs(
+        passed: tally.passed, failed: tally.runs(with: .failed),
+        passed_on_retry: tally.runs(with: .passedOnRetry),
+        unfinished: tally.runs(with: .unfinished),
+        skipped: tally.runs(with: .skipped), undecided: tally.runs(with: .undecided),
+        not_reached: table.runsThatMissed(test))
+      failure_rate = Double(tally.failed) / Double(max(1, table.runs, tally.failed))
+      seeds = tally.failingSeeds.map(RunReport.seedText)
+      message = tally.failure.flatMap { $0.message.isEmpty ? nil : $0.message }
+      skip_reason = tally.skipReason
+      signatures = test.findings.isEmpty ? nil : test.findings.map(\.example.signature)
+      (known, replay) = (test.isKnown, table.replay(of: test))
+    }
+  }
+
+  /// The tests of a scenario that runners have counted and not named, as the extremes of one run.
+  struct Unnamed: Encodable {
+    let scenario: String
+    let passed: SuiteTally.Extremes
+    let failed: SuiteTally.Extremes
+    let skipped: SuiteTally.Extremes
+
+    /// Describes the remainder of a table; nil if every test has a name.
+    init?(in table: TestTable) {
+      guard table.unnamed != nil, let suite = table.suite else { return nil }
+      scenario = table.scenario
+      (passed, failed, skipped) = (suite.unnamedPassed, suite.unnamedFailed, suite.unnamedSkipped)
+    }
+  }
+}
