@@ -16,11 +16,15 @@ package struct RunnerVariable: Equatable, Sendable {
 /// Recognises the commands of test runners, and makes them report every test.
 package enum RunnerCommands {
   /// The variables that make runners name every test and ignore cached results, whatever command starts them.
-  package static var variables: [RunnerVariable] { Runners.all.flatMap { $0.variables } }
+  package static var variables: [RunnerVariable] {
+    let own: [RunnerVariable] = Runners.all.flatMap { $0.variables }
+    return own + Tox.variables(passing: own)
+  }
 
-  /// The name of the runner that a command starts directly; nil if Orrery does not know the command.
+  /// The name of the runner that a command starts, directly or behind wrappers such as `env`; nil for any other command.
   package static func runner(of command: [String]) -> String? {
-    command.isEmpty ? nil : Runners.all.first { $0.isStarted(by: command) }?.name
+    let inner: [String] = WrappedCommand(command).inner
+    return inner.isEmpty ? nil : Runners.all.first { $0.isStarted(by: inner) }?.name
   }
 
   /// Returns a command with the options that make its runner name every test; any other command stays as it is.

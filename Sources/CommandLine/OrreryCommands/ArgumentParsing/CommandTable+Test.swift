@@ -23,6 +23,9 @@ extension CommandSpecification {
         .seedFrom, "TEXT", .text, help: "Derive the first seed from a text, such as a commit hash."),
       .value(.replay, "SEED", .seed, help: "Repeat one run, with its output and its story."),
       .value(
+        .date, "DATE", .text,
+        help: "Start the clock on this day (default: the day after the newest file here)."),
+      .value(
         .faults, "PRESET", .choice(["production", "adversarial"]),
         help: "Inject the faults of a preset into the servers."),
       .value(

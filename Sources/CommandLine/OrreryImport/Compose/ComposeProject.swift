@@ -2,7 +2,7 @@ import OrreryImages
 import OrreryPlatform
 import Supervisor
 import Terminal
-import Text
+package import Text
 
 /// A Compose project, in the form in which `docker compose config` prints it.
 struct ComposeProject {
@@ -224,7 +224,7 @@ struct ComposeProject {
 
 extension JSON5Value {
   /// The text of a string, a number or a boolean; nil for any other value.
-  var scalar: String? {
+  package var scalar: String? {
     switch kind {
     case .string(let text): text
     case .integer, .decimal, .boolean: JSON5Writer.line(self)

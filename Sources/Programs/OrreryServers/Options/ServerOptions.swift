@@ -182,6 +182,8 @@ struct ServerOptions: Sendable {
       programs[programs.count - 1].substitution = try Substitution(
         value, hasWorkspace: workspace != nil)
     }
+    programs[programs.count - 1].hasRunnerVariables =
+      try section.optional("runner_variables")?.boolean() ?? false
     let role: StrictValue? = section.optional("servers")
     let used: [String] = roles.filter { !cluster.nodes(of: $0).isEmpty }
     let chosen: String? = try role?.choice(of: "role", among: used) ?? used.first

@@ -1,6 +1,7 @@
 import Determinism
 import OrreryDrivers
 import OrreryImages
+import OrreryRunners
 import ProtocolKit
 import Supervisor
 import Text
@@ -31,6 +32,8 @@ struct ServerProgram: Hashable, Sendable {
   var environment: [Pair] = []
   /// The names of the user's variables that it gets; nil for those of the runtimes.
   var inherited: [String]?
+  /// Whether it also gets the variables that make test runners name every test and ignore cached results.
+  var hasRunnerVariables: Bool = false
   var user: String = "orrery"
   /// Paths in the scenario's folder that are copied into the node's directory.
   var files: [String] = []
@@ -169,8 +172,9 @@ struct ServerProgram: Hashable, Sendable {
       written: written,
       words: HTTPClient.words(for: written)
         ?? written.map { substitution.apply(to: $0, with: all) },
-      environment: ServerEnvironment.variables(inheriting: inherited)
-        + all.map { "\($0.name)=\($0.text)" }, replies: replies)
+      environment: addingRunnerVariables(
+        to: ServerEnvironment.variables(inheriting: inherited)
+          + all.map { "\($0.name)=\($0.text)" }), replies: replies)
   }
 
   /// Some words as they are; unless the scenario has written them, the permission for the image covers them.
@@ -187,8 +191,19 @@ struct ServerProgram: Hashable, Sendable {
       variables == nil ? ServerEnvironment.inherited(named: inherited ?? []) : []
     return ServerCommand(
       written: written ?? command, words: words.isEmpty ? [""] : words,
-      environment: first + given.map { "\($0.name)=\($0.text)" } + fileEnvironment
-        + own.map { "\($0.name)=\(interpolating($0.text, given))" }, replies: replies)
+      environment: addingRunnerVariables(
+        to: first + given.map { "\($0.name)=\($0.text)" } + fileEnvironment
+          + own.map { "\($0.name)=\(interpolating($0.text, given))" }), replies: replies)
+  }
+
+  /// Joins the runners' variables with the values in an environment, in which the later of two entries counts.
+  private func addingRunnerVariables(to entries: [String]) -> [String] {
+    guard hasRunnerVariables else { return entries }
+    let own: EnvironmentChange = EnvironmentChange(setting: entries)
+    return entries
+      + RunnerVariable.assignments(of: RunnerCommands.variables) {
+        own.value(of: $0, inheriting: nil)
+      }
   }
 
   /// Its health check.

@@ -19,9 +19,13 @@ struct TestCampaign {
 
   private var context: CommandContext
   private let began: Date = Date()
+  /// The date on which the runs' clocks start, as `--date` takes it.
+  private let date: String
+  /// The command that runs the same tests on the user's machine.
+  private let native: NativeTestCommand
 
-  init(_ context: CommandContext) {
-    self.context = context
+  init(_ context: CommandContext, date: String, native: NativeTestCommand) {
+    (self.context, self.date, self.native) = (context, date, native)
     // The summary gives a replay command for each failure, and that command tells the story.
     self.context.presentation.tellsStories = false
   }
@@ -83,6 +87,6 @@ struct TestCampaign {
     let options: [String] = [OptionName<String>.with, .faults].flatMap { option in
       context.arguments[option].map { ["--\(option.text)", $0] } ?? []
     }
-    return TestReplayCommand(options: options, command: context.arguments.words)
+    return TestReplayCommand(options: options + ["--date", date], command: context.arguments.words)
   }
 }

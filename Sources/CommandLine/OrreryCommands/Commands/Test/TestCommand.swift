@@ -1,7 +1,9 @@
 import Determinism
 import Exploration
+import OrreryImport
 import OrreryLinux
 import OrreryPlatform
+import OrreryRunners
 import Scenarios
 import Simulation
 import Synchronization
@@ -23,16 +25,22 @@ struct TestCommand {
     CommandSecrets.current.warnOfEncodedSecrets(in: context.arguments.words)
     // The user has typed the command, and so allowed it.
     ProgramPermission.trustsNamedScenarios.store(true, ordering: .relaxed)
+    let chosenDate: String? = try TestDate.given(in: context)
     let base: JSON5Value = try servers()
+    let runner: TestRunner = TestRunner(
+      of: context.arguments.words, with: TestScenario.environment(of: base), in: context)
+    let prepared: TestRunner.Prepared = try runner.prepare()
+    // The build has made the newest files.
+    let date: String =
+      chosenDate ?? base[["system", "options", "date"]]?.scalar ?? TestDate.afterFiles(in: context)
     var scenario: TestScenario = TestScenario(
-      of: try TestRunner.prepare(context.arguments.words, in: context),
-      named: context.arguments.words[0], around: base)
+      of: prepared.simulated, named: context.arguments.words[0], on: date, around: base)
     if let preset = context.arguments[.faults] {
       scenario.addFaults(of: preset, lasting: try length(of: scenario))
     }
     let path: String = try scenario.write()
     guard let seed = context.arguments[.replay] else {
-      return try TestCampaign(context).run(scenarioAt: path)
+      return try TestCampaign(context, date: date, native: prepared.native).run(scenarioAt: path)
     }
     return try replay(seed, ofScenarioAt: path)
   }
@@ -61,7 +69,8 @@ struct TestCommand {
   /// Returns the part of a scenario that describes the servers of `--with`; it is empty without that option.
   private func servers() throws(CommandFailure) -> JSON5Value {
     guard let text = context.arguments[.with] else { return .object(of: []) }
-    return try TestServices(text, for: context.arguments.words, in: context).scenario
+    let command: [String] = WrappedCommand(context.arguments.words).inner
+    return try TestServices(text, for: command, in: context).scenario
   }
 
   /// How long the tests take in virtual time, without faults.

@@ -1,22 +1,77 @@
+import OrreryImport
+import OrreryLinux
+import OrreryPlatform
 import OrreryRunners
 import Terminal
+import Text
 
-/// What `orrery test` runs in place of the command of a runner that it knows.
-enum TestRunner {
-  /// The command that each run executes: it names every test, and what it needs has been built.
-  static func prepare(_ words: [String], in context: CommandContext) throws(CommandFailure)
-    -> [String]
-  {
-    let names: [String] = words.map { String($0.split(separator: "/").last ?? "") }
-    if names[0] == "go", let start = GoBuild.start(in: words) {
-      return try GoBuild.command(for: words, from: start, in: context)
+/// What `orrery test` runs in place of the user's command, so that every test is named and nothing is built twice.
+struct TestRunner {
+  /// The two forms of a command whose builds and installations have been made.
+  struct Prepared {
+    /// The command that each run executes.
+    let simulated: [String]
+    let native: NativeTestCommand
+  }
+
+  private let command: WrappedCommand
+  /// The variables of `--with`, which builds get as runs do.
+  private let environment: EnvironmentChange
+  private let context: CommandContext
+
+  init(of words: [String], with environment: EnvironmentChange, in context: CommandContext) {
+    (command, self.environment, self.context) = (WrappedCommand(words), environment, context)
+  }
+
+  /// Builds and installs on the user's machine what the command needs.
+  func prepare() throws(CommandFailure) -> Prepared {
+    // The wrappers' words in a run, and those of them that an installation needs before it.
+    var (wrappers, launchers): ([String], [String]) = ([], [])
+    for wrapper in command.wrappers {
+      var words: [String] = wrapper.words(keeping: RunnerCommands.variables)
+      if wrapper.kind == .uv {
+        words = try UVSync.wrapper(for: words, behind: launchers, with: environment, in: context)
+      }
+      wrappers += words
+      if wrapper.kind != .limit { launchers += wrapper.kind == .uv ? words : wrapper.words }
     }
-    if names[0] == "cargo", let start = CargoBuild.start(in: words) {
-      return try CargoBuild.command(for: words, from: start, in: context)
+    var named: [String] = command.innerNamingEveryTest(scripts: Self.packageScript)
+    if let start = ToxInstall.start(in: command.inner) {
+      named = try ToxInstall.command(
+        for: named, from: start + named.count - command.inner.count, behind: launchers,
+        with: environment, in: context)
     }
-    if ["mvn", "mvnw"].contains(names[0]) {
-      return try MavenBuild.command(for: words, in: context)
+    return Prepared(
+      simulated: wrappers + (try built() ?? named),
+      native: NativeTestCommand(words: wrappers + named, with: environment))
+  }
+
+  /// Builds the tests, and returns the command that only runs them; nil if Orrery cannot build for this command.
+  private func built() throws(CommandFailure) -> [String]? {
+    guard let environment = command.environment.map(environment.followed) else { return nil }
+    let words: [String] = command.inner
+    let name: String = String(words[0].split(separator: "/").last ?? "")
+    if name == "go", let start = GoBuild.start(in: words) {
+      return try GoBuild.command(for: words, from: start, with: environment, in: context)
     }
-    return RunnerCommands.namingEveryTest(in: words)
+    if name == "cargo", let start = CargoBuild.start(in: words) {
+      return try CargoBuild.command(for: words, from: start, with: environment, in: context)
+    }
+    if ["mvn", "mvnw"].contains(name) {
+      return try MavenBuild.command(for: words, with: environment, in: context)
+    }
+    return nil
+  }
+
+  /// Returns a script of the `package.json` in the current folder, or else of the nearest one above it.
+  private static func packageScript(named name: String) -> String? {
+    let parts: [Substring] = FileManager.default.currentDirectoryPath.split(separator: "/")
+    let path: String? = (0...parts.count).reversed().lazy.map { count in
+      "/" + (parts[..<count] + ["package.json"]).joined(separator: "/")
+    }.first(where: MachinePath.isFile)
+    guard let path, let data = FileManager.default.contents(atPath: path),
+      let document = try? JSON5Parser.parse(SourceText(bytes: Array(data), file: path))
+    else { return nil }
+    return document[["scripts", name]]?.scalar
   }
 }

@@ -1,6 +1,8 @@
 import Terminal
 import Determinism
+import OrreryImport
 import OrreryLinux
+import OrreryRunners
 import Scenarios
 import Text
 
@@ -21,12 +23,12 @@ struct TestScenario {
   private var document: JSON5Value
 
   /// `base` is a scenario with the servers, or any part of one; its `clients` may have `env`.
-  init(of command: [String], named program: String, around base: JSON5Value) {
+  init(of command: [String], named program: String, on date: String, around base: JSON5Value) {
     let stem: Substring = program.split(separator: "/").last ?? ""
     name = String(stem.map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "-" }.prefix(40))
     let empty: JSON5Value = .object(of: [])
     let system: JSON5Value = base[["system"]] ?? .object(of: [("protocol", .text("programs"))])
-    let options: JSON5Value = system[["options"]] ?? empty
+    let options: JSON5Value = (system[["options"]] ?? empty).setting("date", to: .text(date))
     // Servers from another scenario bring their own folder.
     let isHere: Bool = options[["folder"]] == nil
     let first: String =
@@ -34,10 +36,19 @@ struct TestScenario {
     let clients: JSON5Value = (base[["clients"]] ?? empty)
       .setting("command", to: .list(([first] + command.dropFirst()).map(JSON5Value.text)))
       .setting("workspace", to: .text(isHere ? "." : MachinePath.absolute("")))
+      .setting("runner_variables", to: .flag(true))
     let head: JSON5Value = .object(of: [("orrery", .integer(1)), ("name", .text(name))])
     document = head.filled(with: base.children.map { ($0.step, $0.value) })
       .setting("system", to: system.setting("options", to: options.filled(with: Self.options)))
       .setting("clients", to: clients)
+  }
+
+  /// Returns the variables that a scenario, or a part of one, gives to the tests.
+  static func environment(of base: JSON5Value) -> EnvironmentChange {
+    EnvironmentChange(
+      setting: (base[["clients", "env"]]?.children ?? []).map {
+        "\($0.step)=\($0.value.scalar ?? "")"
+      })
   }
 
   /// A preset fits its faults into the chaos phase, so that gets the length of the tests.

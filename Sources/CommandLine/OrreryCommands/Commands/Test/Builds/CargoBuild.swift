@@ -1,6 +1,6 @@
 import Terminal
 import OrreryLinux
-import OrreryPlatform
+import OrreryRunners
 
 /// `cargo test`, which builds natively and hands each test program to the runner of its target.
 enum CargoBuild {
@@ -18,7 +18,10 @@ enum CargoBuild {
     return verb.flatMap { ["test", "t"].contains(words[$0]) ? $0 + 1 : nil }
   }
 
-  static func command(for words: [String], from start: Int, in context: CommandContext)
+  static func command(
+    for words: [String], from start: Int, with environment: EnvironmentChange,
+    in context: CommandContext
+  )
     throws(CommandFailure) -> [String]
   {
     let own: [String] = words[start...].prefix { $0 != "--" }.flatMap {
@@ -32,21 +35,23 @@ enum CargoBuild {
     let isWhole: Bool = !own.contains(where: selections.contains)
     NativeBuild.announce(
       "building the tests with cargo" + (isWhole ? "; doc tests are not run" : ""), in: context)
-    let version: [String] = try NativeBuild.run(Array(words[..<(start - 1)]) + ["-vV"])
+    let version: [String] = try NativeBuild.run(
+      Array(words[..<(start - 1)]) + ["-vV"], with: environment)
     let targets: [String] =
       version.filter { $0.hasPrefix("host: ") }.map { String($0.dropFirst(6)) }
       + zip(own, own.dropFirst()).filter { $0.0 == "--target" }.map(\.1)
     let names: [String] = targets.map {
       "CARGO_TARGET_\(String($0.uppercased().map { "-.".contains($0) ? "_" : $0 }))_RUNNER"
     }
-    return try RecordedTests.command(for: words, named: "cargo") {
+    return try RecordedTests.command(for: words, named: "cargo", with: environment) {
       (recorder: String) throws(CommandFailure) in
       // The variables override the project's own runner; the setting serves a target that only a file names.
       let options: [String] =
         ["--config", "target.'cfg(all())'.runner='\(recorder)'"] + (isWhole ? ["--tests"] : [])
       try NativeBuild.run(
         Array(words[..<start]) + options + Array(words[start...]),
-        variables: names.map { "\($0)=\(recorder)" })
+        with: environment.followed(
+          by: EnvironmentChange(setting: names.map { "\($0)=\(recorder)" })))
     } adjusting: { (launch: inout RecordedTests.Launch) in
       // Tests find the package's other programs beside their own.
       launch.staysInPlace = true
@@ -54,7 +59,7 @@ enum CargoBuild {
       launch.arguments.removeAll { $0 == "--quiet" || $0 == "-q" }
       // The default is one for each processor, of which a node has one.
       let threads: String = "RUST_TEST_THREADS"
-      if getenv(threads) == nil { launch.variables.insert(threads + "=8", at: 0) }
+      if environment.value(of: threads) == nil { launch.variables.insert(threads + "=8", at: 0) }
     }
   }
 }

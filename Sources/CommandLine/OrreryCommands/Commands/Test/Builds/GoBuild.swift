@@ -1,5 +1,6 @@
 import Terminal
 import OrreryLinux
+import OrreryRunners
 
 /// `go test`, which builds natively and hands each package's test program to `-exec`.
 enum GoBuild {
@@ -17,7 +18,10 @@ enum GoBuild {
     return min(skipFolder(verb + 1), words.count)
   }
 
-  static func command(for words: [String], from start: Int, in context: CommandContext)
+  static func command(
+    for words: [String], from start: Int, with environment: EnvironmentChange,
+    in context: CommandContext
+  )
     throws(CommandFailure) -> [String]
   {
     let own: ArraySlice<String> = words[start...].prefix {
@@ -32,12 +36,14 @@ enum GoBuild {
     // With -json the compiler's errors may be JSON too.
     let rest: [String] = own.filter { !isOption($0, "json") } + words[own.endIndex...]
     NativeBuild.announce("building the tests with go", in: context)
-    return try RecordedTests.command(for: words, named: "go") {
+    return try RecordedTests.command(for: words, named: "go", with: environment) {
       (recorder: String) throws(CommandFailure) in
       let path: String = MachinePath.absolute(recorder)
       let quote: String = path.contains("'") ? "\"" : "'"
       // Go caches no result of a test that -exec starts. Its "ok" only means that the recorder has run.
-      try NativeBuild.run(Array(words[..<start]) + ["-exec", quote + path + quote] + rest) {
+      try NativeBuild.run(
+        Array(words[..<start]) + ["-exec", quote + path + quote] + rest, with: environment
+      ) {
         $0.hasPrefix("ok  \t") || $0.hasPrefix("?   \t") || $0 == "FAIL"
       }
     } adjusting: { (launch: inout RecordedTests.Launch) in

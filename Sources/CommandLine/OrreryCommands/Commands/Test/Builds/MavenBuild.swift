@@ -1,3 +1,4 @@
+import OrreryRunners
 import Terminal
 
 /// `mvn test`, which compiles and resolves natively, so that a run needs only Surefire.
@@ -20,7 +21,9 @@ enum MavenBuild {
   ]
 
   /// Goals of plugins, such as `surefire:test`, stay as they are.
-  static func command(for words: [String], in context: CommandContext) throws(CommandFailure)
+  static func command(
+    for words: [String], with environment: EnvironmentChange, in context: CommandContext
+  ) throws(CommandFailure)
     -> [String]
   {
     let places: [Int] = words.indices.dropFirst().filter {
@@ -34,7 +37,9 @@ enum MavenBuild {
     }
     guard places.contains(where: { words[$0] == "test" }) else { return words }
     NativeBuild.announce("building the tests with Maven", in: context)
-    try NativeBuild.run(words.filter { !$0.hasPrefix("-Dtest=") } + ["--batch-mode"] + noMethod) {
+    try NativeBuild.run(
+      words.filter { !$0.hasPrefix("-Dtest=") } + ["--batch-mode"] + noMethod, with: environment
+    ) {
       $0.hasPrefix("[INFO]")
     }
     let phases: [Int] = places.filter {

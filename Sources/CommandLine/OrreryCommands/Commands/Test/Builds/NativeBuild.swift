@@ -1,5 +1,6 @@
 import Terminal
 import OrreryPlatform
+import OrreryRunners
 import OrreryWorkers
 
 /// Runs a build tool on the user's machine, where it has its caches and the network.
@@ -12,13 +13,13 @@ enum NativeBuild {
   /// Returns the lines of the command's output; if it fails, they are shown unless `isNoise`.
   @discardableResult
   static func run(
-    _ words: [String], variables: [String] = [], hiding isNoise: (String) -> Bool = { _ in false }
+    _ words: [String], with environment: EnvironmentChange,
+    hiding isNoise: (String) -> Bool = { _ in false }
   ) throws(CommandFailure) -> [String] {
     let child: ChildProcess
     do throws(ProcessError) {
-      let exports: String = variables.map { "export \(quoted($0)); " }.joined()
       child = try ChildProcess.spawn(
-        "/bin/sh", arguments: ["-c", exports + #"exec "$@" 2>&1"#, "sh"] + words)
+        "/bin/sh", arguments: ["-c", #"exec "$@" 2>&1"#, "sh"] + environment.words + words)
     } catch {
       throw CommandFailure("\(Program.name) test: \(error)\n", code: .internalError)
     }

@@ -42,17 +42,18 @@ enum RecordedTests {
 
   /// The command that starts all programs in a fixed order; `build` gets the recorder's relative path.
   static func command(
-    for words: [String], named runner: String, build: (String) throws(CommandFailure) -> Void,
+    for words: [String], named runner: String, with environment: EnvironmentChange,
+    build: (String) throws(CommandFailure) -> Void,
     adjusting adjust: (inout Launch) -> Void
   ) throws(CommandFailure) -> [String] {
-    let folder: BuildFolder = try BuildFolder(of: words, named: runner)
+    let folder: BuildFolder = try BuildFolder(of: environment.words + words, named: runner)
     defer { FileTree.remove(folder.scratch) }
     try OutputFile.write(recorder, to: folder.scratch + "/record")
     chmod(folder.scratch + "/record", 0o755)
     try build(folder.scratch + "/record")
     var steps: [(name: String, text: String)] = []
     var texts: [String] = []
-    for var launch in launches(in: folder.scratch) {
+    for var launch in launches(in: folder.scratch, with: environment) {
       adjust(&launch)
       texts += launch.arguments + launch.variables
       steps.append((name(of: launch), try step(launch, number: steps.count + 1, in: folder)))
@@ -84,15 +85,15 @@ enum RecordedTests {
     return String("\(launch.folder)/\(file)".trimmingPrefix(top + "/"))
   }
 
-  private static func launches(in scratch: String) -> [Launch] {
+  private static func launches(in scratch: String, with environment: EnvironmentChange) -> [Launch]
+  {
     let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: scratch)) ?? []
-    let own: [String: String] = ProcessInfo.processInfo.environment
     let all: [Launch] = names.filter { $0.hasPrefix("launch-") }.compactMap { name in
       let words: [String] = fields(of: "\(scratch)/\(name)/words")
       guard words.count >= 2 else { return nil }
       let variables: [String] = fields(of: "\(scratch)/\(name)/variables").filter { entry in
         let key: String = entry.variableName
-        return !ofShell.contains(key) && entry != own[key].map { "\(key)=\($0)" }
+        return !ofShell.contains(key) && entry != environment.value(of: key).map { "\(key)=\($0)" }
       }
       return Launch(
         folder: words[0], program: words[1], arguments: Array(words[2...]),

@@ -1,0 +1,44 @@
+import OrreryLinux
+import OrreryPlatform
+import Supervisor
+import Terminal
+
+/// The date on which the clocks of `orrery test` start.
+enum TestDate {
+  /// The folders that change without a change of the project.
+  private static let ignoredFolders: [String] = [".git", ".orrery"]
+
+  /// Returns the value of `--date`; nil without that option.
+  static func given(in context: CommandContext) throws(CommandFailure) -> String? {
+    guard let text = context.arguments[.date] else { return nil }
+    guard CalendarTime(text) == nil else { return text }
+    let years: ClosedRange<Int> = CalendarTime.years
+    throw CommandFailure(
+      "\(Program.name) test: --date needs a day or a time in the years \(years.lowerBound) to "
+        + "\(years.upperBound)\n  such as 2027-03-28 or 2027-03-28T01:59:30+01:00\n", code: .usage)
+  }
+
+  /// Returns the day in UTC after the newest file in the current folder, but none before the usual date.
+  ///
+  /// A whole day keeps the scenario the same through a day's edits, and for shards that are checked out on one day.
+  /// A longer period would outlast a certificate that is valid for one day.
+  static func afterFiles(in context: CommandContext) -> String {
+    let lastDay: CalendarTime? = CalendarTime("\(CalendarTime.years.upperBound)-12-31")
+    guard
+      let file = NewestFile(in: ".", ignoring: ignoredFolders, before: lastDay?.seconds ?? .max),
+      file.seconds >= CalendarTime.usual.seconds
+    else { return CalendarTime.usual.day }
+    let day: String = CalendarTime(seconds: file.seconds).adding(days: 1).day
+    // The clock of a file server may be somewhat ahead.
+    if file.seconds > time(nil) + CalendarTime.secondsPerDay {
+      StandardError.write(
+        "note: the clock starts on \(day), since \(PrintableText(file.path)) is dated in the future\n"
+          + "  touch that file, or choose a day with --date\n")
+    } else if context.arguments.givenOptions.contains(OptionName.part.text) {
+      NativeBuild.announce(
+        "the clock starts on \(day); shards with files of another day need --date \(day)",
+        in: context)
+    }
+    return day
+  }
+}
