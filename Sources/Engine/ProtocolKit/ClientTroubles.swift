@@ -23,8 +23,22 @@ package struct ClientTroubles: Codable, Hashable, Sendable {
   package var unreadServers: [String]?
   /// What the verdict has excused of servers, as sentences that are alike in all runs; nil if nothing.
   package var waived: [String]?
+  /// With `clients.must_connect`, the roles of the servers to which no test connected; nil if there are none.
+  package var unconnectedRoles: [String]?
+  /// With `clients.must_connect`, true if the scenario has faults and no test connected to any server; otherwise nil.
+  package var bypassedFaults: Bool?
+
+  /// Why a run or a campaign with `bypassedFaults` is inconclusive.
+  package static let bypassReason: String =
+    "no test connected to any server, so the faults tested nothing; "
+    + "check that the tests are not skipped or mocked, and that they use the servers' ports on localhost"
 
   package init() {}
+
+  /// Returns the sentence which says that no test connected to the servers of a role.
+  package static func words(forUnconnected role: String) -> String {
+    "no test connected to \(role)"
+  }
 
   private enum CodingKeys: String, CodingKey {
     case kills, waived
@@ -32,5 +46,7 @@ package struct ClientTroubles: Codable, Hashable, Sendable {
     case lateAnswers = "late_answers"
     case commonestError = "commonest_error"
     case unreadServers = "unread_servers"
+    case unconnectedRoles = "unconnected_roles"
+    case bypassedFaults = "bypassed_faults"
   }
 }

@@ -66,5 +66,12 @@ package struct FailedTest: Codable, Hashable, Sendable {
     return fixtureWords + course + (message.map { ": \($0)" } ?? "")
   }
 
+  /// How the test ended, as a predicate such as `failed, and passed on a retry`.
+  package var course: String {
+    guard status != .unfinished else { return "began and did not end" }
+    return "failed" + (fixturePhase.map { " in the \($0) of a fixture" } ?? "")
+      + (status == .passedOnRetry ? ", and passed on a retry" : "")
+  }
+
   private var fixtureWords: String { fixturePhase.map { " in a fixture's \($0)" } ?? "" }
 }

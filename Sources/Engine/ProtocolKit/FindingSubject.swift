@@ -17,6 +17,9 @@ package struct FindingSubject: Codable, Hashable, Sendable {
     }
   }
 
+  /// A sentence names this many interrupted tests, and counts the others; parallel runners can have dozens.
+  private static let mostInterruptedTests: Int = 3
+
   private var nodeIndex: Int?
   /// The name of the node's role.
   package var role: String?
@@ -76,6 +79,15 @@ package struct FindingSubject: Codable, Hashable, Sendable {
 
   /// Why the finding may be the fault of Orrery and not of the programs; nil if nothing suggests that.
   package var doubt: String? { remarks.lazy.compactMap(\.doubt).first }
+
+  /// The sentence that names the tests which a hang has interrupted; nil if there are none.
+  package var interruption: String? {
+    guard let tests = interruptedTests, !tests.isEmpty else { return nil }
+    let others: Int = tests.count - Self.mostInterruptedTests
+    let names: [String] =
+      tests.prefix(Self.mostInterruptedTests).map(\.dotted) + (others > 0 ? ["\(others) more"] : [])
+    return "\(Sentence.list(names)) began and did not end"
+  }
 
   /// Renders the `kind` of a finding in which the node's role has the given symptom.
   package func kind(of symptom: String) -> String { role.map { "\($0) \(symptom)" } ?? symptom }

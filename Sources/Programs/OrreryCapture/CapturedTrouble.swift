@@ -34,6 +34,8 @@ package struct FlowHistory {
   package typealias Strike = (effect: String, moment: Moment, age: NanosecondCount, text: String)
 
   package let opened: Moment
+  /// Whether the handshake has succeeded for the client, so that its `connect` has.
+  package internal(set) var isEstablished: Bool = false
   package internal(set) var strikes: [Strike] = []
   /// When the client's program closed the connection or its kernel ended it, with the `errno` in the latter case.
   package internal(set) var end: (moment: Moment, error: Int32)?
@@ -49,6 +51,8 @@ extension CapturedFlow {
     guard let capture else { return }
     capture.flows[number].history.strikes.append((effect, capture.stamp(), age, text))
   }
+
+  package func noteHandshake() { history.isEstablished = true }
 
   package func noteReport() { history.reported = history.reported ?? capture?.stamp() }
 

@@ -48,7 +48,7 @@ struct FailedExchange {
       (later.last { $0.received ?? first.sent < first.sent }?.sent ?? flow.history.opened).instant
   }
 
-  /// Examines a connection; returns nil unless it broke between requests, or was given up before its first byte.
+  /// Examines a connection; returns nil unless it broke between requests, or never carried a byte.
   init?(of flow: CapturedFlow, in run: CapturedRun) {
     let life: ClosedRange<Instant> = run.life(of: flow)
     guard let end = flow.history.end else { return nil }
@@ -117,8 +117,10 @@ struct FailedExchange {
     let error: String? = errors.first { $0.number == flow.history.end?.error }?.name
     guard let request else {
       let verb: String = moment == flow.history.opened ? "connects" : "uses its connection"
+      let end: String =
+        flow.history.isEstablished ? "neither side sends anything on that connection" : "gives up"
       return "\(client) \(verb) to \(server):\(flow.key.ports[1]), and "
-        + (error.map { "gets \($0)" } ?? "gives up")
+        + (error.map { "gets \($0)" } ?? end)
     }
     let ending: String? = request.reply?.received == nil ? error : nil
     return "\(NodeID(request.sender)) sends \(request.address) \(request.exchange(to: length))"

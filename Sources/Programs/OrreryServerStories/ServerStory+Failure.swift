@@ -66,7 +66,7 @@ extension ServerStory {
   /// The timeline entries for when a failed test began and ended, and for its last requests.
   private var testSteps: [Step] {
     guard calls.isEmpty, let node = failure.nodes.first, !run.isServer(node),
-      run.record.outcome.finding?.property == "test-passes"
+      run.record.outcome.finding?.property == Finding.testProperty
     else { return [] }
     // The step in which a test ends may begin the next one.
     let own: [CapturedMessage] = run.requests[node].filter {
@@ -77,7 +77,11 @@ extension ServerStory {
       ($0.sent, words(for: $0))
     }
     guard let test = failure.test, let span = test.span else { return requests }
-    let ending: String = test.fixturePhase.map { "fails in the \($0) of a fixture" } ?? "fails"
+    let fails: String = test.fixturePhase.map { "fails in the \($0) of a fixture" } ?? "fails"
+    let status: TestResult.Status? = run.record.outcome.finding?.subject?.test?.status
+    let ending: String =
+      status == .unfinished
+      ? "does not end" : fails + (status == .passedOnRetry ? ", and passes on a retry" : "")
     return [
       (
         span.upperBound,

@@ -2,6 +2,7 @@ import Determinism
 package import Exploration
 import Histories
 package import OrreryCapture
+import ProtocolKit
 package import Reporting
 
 extension Story {
@@ -33,7 +34,8 @@ extension Story {
     let cause: Cause? = servers.cause(isAblated: ablation != nil)
     let test: (headline: String, reasons: [String])? = servers.testVerdict
     self.init(
-      headline: test?.headline ?? teller.headline, property: finding.property, key: teller.key,
+      headline: test?.headline ?? servers.interruption + teller.headline,
+      property: finding.property, key: teller.key,
       clients: teller.clients.map { servers.labelling($0.seen, of: $0.operation) },
       happened: stalls?.adding(to: steps) ?? steps,
       why: (test?.reasons ?? teller.reasons) + servers.remarks, needed: teller.needed,
@@ -46,11 +48,16 @@ extension ServerStory {
   /// The headline and the reasons of a story about a failed test; nil if no failed assertion is known.
   fileprivate var testVerdict: (headline: String, reasons: [String])? {
     guard let test = failure.test, let assertion = test.assertion else { return nil }
-    let fixture: String = test.fixturePhase.map { " in the \($0) of a fixture" } ?? ""
+    let course: String = run.record.outcome.finding?.subject?.test?.course ?? "failed"
     return (
-      "\(test.name) failed\(fixture): \(assertion)" + (test.place.map { " (\($0))" } ?? ""),
+      "\(test.name) \(course): \(assertion)" + (test.place.map { " (\($0))" } ?? ""),
       ["A test must pass under every fault of its scenario."]
     )
+  }
+
+  /// The sentence that names the tests which a hang has interrupted, with a space after it; empty if there are none.
+  fileprivate var interruption: String {
+    run.record.outcome.finding?.subject?.interruption.map { "\($0). " } ?? ""
   }
 
   /// Returns a row of the report's table of operations, reworded in the workload's terms if it is about locks, jobs or

@@ -165,6 +165,7 @@ package final class Connection {
     case (_, .synSent), (_, .synReceived):
       if let retry, retry.count == 0 { flight.roundTrip.add(now - retry.since) }
       state = .established
+      noteHandshake()
       retry = nil
       acceptance = segment.acceptance
       wakeUps.state += 1

@@ -29,6 +29,10 @@ extension Connection {
     return (flow.number, (retry.map(limit(of:)) ?? silence).map { max(0, $0 - now) })
   }
 
+  func noteHandshake() {
+    if !dialogue.isServer, !isLocal { dialogue.flow?.noteHandshake() }
+  }
+
   func noteReport() {
     if !dialogue.isServer, !isLocal { dialogue.flow?.noteReport() }
   }

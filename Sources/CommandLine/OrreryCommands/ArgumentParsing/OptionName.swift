@@ -105,6 +105,7 @@ extension OptionName<String> {
   static let loneCompletions = OptionName("lone-completions")
   static let with = OptionName("with")
   static let date: OptionName = OptionName("date")
+  static let test: OptionName = OptionName("test")
   static let faults: OptionName = OptionName("faults")
   static let orrery = OptionName("orrery")
   static let color = OptionName("color")

@@ -21,6 +21,7 @@ struct ClientSummary {
     if let servers = troubles.unreadServers {
       sentences.append("final reads are missing from \(Self.list(servers))")
     }
+    sentences += (troubles.unconnectedRoles ?? []).map(ClientTroubles.words(forUnconnected:))
   }
 
   /// Summarises a campaign, scenario by scenario.

@@ -61,7 +61,7 @@ struct RunCommand {
   }
 
   /// A seed that is known to fail is recorded at once; if it fails as before, it is its own rerun.
-  private func run(_ seed: UInt64, leaving files: inout ServerFiles, wantsLog: Bool)
+  func run(_ seed: UInt64, leaving files: inout ServerFiles, wantsLog: Bool)
     throws(CommandFailure) -> (record: RunRecord, repetition: ServerRerun?)
   {
     let isTold: Bool = files.file.runsServers && StoryTelling(context).isWanted
@@ -96,8 +96,8 @@ struct RunCommand {
 
   /// Reruns a failing seed, and returns the outcome with a note on its finding if the rerun differed.
   ///
-  /// For real servers the same rerun gives the story.
-  private func repeating(_ outcome: Outcome, of file: ScenarioFile, as repetition: ServerRerun?)
+  /// For real servers the same rerun gives the story, which is about the outcome's first finding.
+  func repeating(_ outcome: Outcome, of file: ScenarioFile, as repetition: ServerRerun?)
     throws(CommandFailure) -> (Outcome, Story?)
   {
     guard outcome.finding?.isFailedStart == false else { return (outcome, nil) }
@@ -105,12 +105,16 @@ struct RunCommand {
     guard !file.runsPrograms else {
       return try RunProgress.during("repeating the failure", of: file, in: context) {
         () throws(CommandFailure) in
+        // Only a recorded rerun can put a further finding first, as the outcome may have.
+        let isRecorded: Bool = file.runsServers && (wantsStory || outcome.furtherFindings != nil)
         let rerun: ServerRerun? =
-          repetition
-          ?? (file.runsServers && wantsStory ? ServerRerun(of: outcome.seed, in: file) : nil)
+          (repetition ?? (isRecorded ? ServerRerun(of: outcome.seed, in: file) : nil))?
+          .focused(on: outcome.finding?.signature ?? "")
         let verified: Outcome = file.experiment.verifyingReplay(
           of: outcome, by: rerun?.record.outcome)
-        guard verified.finding?.hasStory == true, let rerun else { return (verified, nil) }
+        guard wantsStory, verified.finding?.hasStory == true, let rerun else {
+          return (verified, nil)
+        }
         if verified.finding?.replayObstacle == nil {
           Self.failure(of: outcome.seed, in: file).remember(digest: outcome.digest.description)
         }
@@ -145,7 +149,8 @@ struct RunCommand {
     }
   }
 
-  private func show(_ outcome: Outcome, story: Story?, file: ScenarioFile) {
+  /// Prints the verdict of a run and its story, for people or as records.
+  func show(_ outcome: Outcome, story: Story?, file: ScenarioFile) {
     if context.options.wantsJSON {
       let record = RunnerRecord(RecordedRunReport(outcome, story: story, of: file), in: context) {
         RunCommand(context: $0).show(outcome, story: story, file: file)

@@ -100,12 +100,16 @@ struct StoryTelling {
       }
       return
     }
-    let layout = StoryText(
+    context.print()
+    show(layout(of: story, hasDiagram: hasDiagram).lines)
+  }
+
+  /// Lays a story out for this terminal.
+  func layout(of story: Story, hasDiagram: Bool = true) -> StoryText {
+    StoryText(
       story, width: context.presentation.storyWidth ?? min(context.output.width, 80),
       hasDiagram: hasDiagram && context.presentation.drawsDiagrams,
       isASCII: !context.output.usesUnicode)
-    context.print()
-    show(layout.lines)
   }
 
   /// Ends the output about a run with what is wrong and the command that repeats it.

@@ -84,7 +84,8 @@ package struct ServicesImport {
           ("protocol", .text("programs")), ("roles", roles),
           ("options", options.setting("programs", to: programs)),
         ])
-      ), ("network", Self.loopback), ("clients", .object(of: [("env", environment)])),
+      ), ("network", Self.loopback),
+      ("clients", .object(of: [("env", environment), ("must_connect", .flag(true))])),
     ])
   }
 

@@ -166,7 +166,8 @@ public struct CampaignResult: Codable, Sendable {
   /// Whether the campaign cannot vouch for the system although it found nothing.
   public var isInconclusive: Bool {
     unknown.count > 0 || !missedGoals.isEmpty || !idleFaults.isEmpty || !unrunScenarios.isEmpty
-      || !shieldedData.isEmpty || absentFindings.contains(where: \.isOverdue)
+      || !shieldedData.isEmpty || !bypassedFaults.isEmpty
+      || absentFindings.contains(where: \.isOverdue)
   }
 
   /// Takes in the outcome of the run with this number; returns the group if it is a new one.

@@ -23,6 +23,10 @@ package struct ClientTally: Codable, Hashable, Sendable {
   package private(set) var unread: Unread?
   /// In how many runs each thing was waived.
   package private(set) var waived: [Outcome.NamedCount]?
+  /// For each role, the number of runs in which no test connected to its servers.
+  private(set) var unconnected: [Outcome.NamedCount]?
+  /// The number of runs with faults in which no test connected to any server; nil if there are none.
+  private(set) var bypasses: Int?
   /// The commonest errors of the runs, in the order of their words.
   private var errors: [ClientTroubles.CommonError] = []
 
@@ -31,6 +35,8 @@ package struct ClientTally: Codable, Hashable, Sendable {
     errors = run.commonestError.map { [$0] } ?? []
     unread = run.unreadServers.map { Unread(runs: 1, servers: $0.sorted()) }
     waived = run.waived?.sorted().map { Outcome.NamedCount(name: $0, count: 1) }
+    unconnected = run.unconnectedRoles?.sorted().map { Outcome.NamedCount(name: $0, count: 1) }
+    bypasses = run.bypassedFaults == true ? 1 : nil
     guard !run.neverSucceeded.isEmpty else { return }
     unserved = Unserved(runs: 1, clients: run.neverSucceeded, seed: seed, ordinal: ordinal)
   }
@@ -53,6 +59,10 @@ package struct ClientTally: Codable, Hashable, Sendable {
         servers: (more.servers + (unread?.servers ?? [])).sortedDistinct)
     }
     if let more = other.waived { both.waived = ReachTally.sums(of: more + (waived ?? [])) }
+    if let more = other.unconnected {
+      both.unconnected = ReachTally.sums(of: more + (unconnected ?? []))
+    }
+    if let more = other.bypasses { both.bypasses = more.saturatingSum(with: bypasses ?? 0) }
     var byWords: SortedMap<String, ClientTroubles.CommonError> = SortedMap()
     for error in errors + other.errors {
       let words: String = error.text.filter(\.isLetter)
@@ -62,5 +72,25 @@ package struct ClientTally: Codable, Hashable, Sendable {
     }
     both.errors = Array(byWords.values)
     return both
+  }
+}
+
+extension CampaignResult {
+  /// A sentence for each role whose servers the tests must use, and to which no test of any run has connected.
+  package var unconnectedServers: [String] {
+    judged.flatMap { judged -> [String] in
+      let roles: [Outcome.NamedCount] = judged.tally?.clients?.unconnected ?? []
+      return roles.filter { $0.count == judged.tally?.runs }.map {
+        words(ClientTroubles.words(forUnconnected: $0.name), about: judged)
+      }
+    }
+  }
+
+  /// A sentence for each scenario whose faults tested nothing, because no test of any run connected to a server.
+  package var bypassedFaults: [String] {
+    judged.compactMap { judged in
+      guard let tally = judged.tally, tally.clients?.bypasses == tally.runs else { return nil }
+      return words(ClientTroubles.bypassReason, about: judged)
+    }
   }
 }

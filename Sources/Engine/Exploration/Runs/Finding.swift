@@ -86,6 +86,8 @@ public struct Finding: Hashable, Sendable {
 
   /// The property that real servers violate if they cannot be started.
   package static let startProperty: String = "cluster-starts"
+  /// The property that a test program violates if it fails or hangs.
+  package static let testProperty: String = "test-passes"
 
   /// Whether it is an error in the set-up of real servers, about which a rerun would tell nothing.
   package var isFailedStart: Bool { property == Self.startProperty }

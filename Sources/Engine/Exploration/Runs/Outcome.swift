@@ -1,5 +1,5 @@
 public import Determinism
-import ProtocolKit
+package import ProtocolKit
 
 /// Everything that one run says about the system.
 public struct Outcome: Codable, Hashable, Sendable {
@@ -141,6 +141,19 @@ public struct Outcome: Codable, Hashable, Sendable {
   ///
   /// Reruns are not compared by it: a scripted one has no nemesis.
   var reach: [NamedCount]?
+
+  /// What the test programs have reported about each of their tests.
+  package var testResults: [TestResult] { tests ?? [] }
+
+  /// Leaves a property undecided for a reason, and with it the run, if that was valid.
+  package mutating func doubt(_ property: String, because reason: String) {
+    guard verdict == .valid else { return }
+    verdict = .unknown
+    properties = properties.map {
+      $0.name == property
+        ? PropertyResult(kind: $0.kind, name: $0.name, status: .unknown, detail: reason) : $0
+    }
+  }
 
   /// Takes the finding back: what is violated becomes undecided, for a reason.
   mutating func withdrawFinding(because reason: String) {

@@ -55,12 +55,12 @@ public struct CampaignReview {
     return own + result.unrunScenarios.map { "no run of \($0) has ended" }
       + result.missedGoals.map { "never reached: \($0)" }
       + result.idleFaults.map { "configured but never hit: \($0)" } + result.shieldedData
-      + overdueFindings
+      + result.bypassedFaults + overdueFindings
   }
 
   /// What a campaign has not looked for.
   package var unexplored: [String] {
-    let untested: [String] = ReachReport(self).sentences
+    let untested: [String] = (isPart ? [] : result.unconnectedServers) + ReachReport(self).sentences
     guard result.groups.isEmpty else { return untested }
     let races: String =
       "races between system calls were not explored; set system.options.preemption to full"
@@ -74,9 +74,10 @@ public struct CampaignReview {
 
   /// Whether it found nothing and has gaps, or missed an expected finding.
   ///
-  /// A finding ends runs early, which explains most gaps.
+  /// A finding ends runs early, which explains most gaps. A known finding does not excuse faults that no test met.
   public var isInconclusive: Bool {
     (result.groups.isEmpty && !gaps.isEmpty) || !overdueFindings.isEmpty
+      || !isPart && !result.bypassedFaults.isEmpty && result.groups.allSatisfy(isTolerated)
   }
 
   /// How much was found in how many runs, and what keeps that from being a pass.

@@ -12,6 +12,8 @@ public struct StoryText {
 
   /// The narrowest layout; narrower screens wrap it.
   private static let leastWidth = 40
+  private static let faultTitle: String = "DECIDING FAULT"
+  private static let stallTitle: String = "DECIDING STALL"
 
   /// Prepares the layout of a story.
   public init(_ story: Story, width: Int, hasDiagram: Bool = true, isASCII: Bool = false) {
@@ -23,9 +25,31 @@ public struct StoryText {
 
   /// The lines from the headline to the legend of the picture.
   public var lines: [StyledLine] {
-    let sections =
-      [headline, roles, cycle, clients, cause, happened, mechanism, why, needed]
-      + (hasDiagram ? [picture] : [])
+    joined(
+      [
+        headline, roles, cycle, clients, cause(titled: Self.faultTitle), happened, mechanism, why,
+        needed,
+      ]
+        + (hasDiagram ? [picture] : []))
+  }
+
+  /// The lines that explain a failed test to a reader who has seen its failure.
+  ///
+  /// Without servers they tell only of the stalls that the failure needs, and without faults they have no picture.
+  package func linesAboutTest(hasServers: Bool) -> [StyledLine] {
+    guard hasServers else {
+      return joined([
+        cause(titled: Self.stallTitle), story.cause?.stalls?.isEmpty == false ? happened : [],
+      ])
+    }
+    let hasFaults: Bool = !story.faults.isEmpty || story.cause?.fault != nil
+    let title: String = hasFaults || story.cause?.stalls == nil ? Self.faultTitle : Self.stallTitle
+    return joined(
+      [cause(titled: title), roles, happened, mechanism]
+        + (hasDiagram && hasFaults ? [picture] : []))
+  }
+
+  private func joined(_ sections: [[StyledLine]]) -> [StyledLine] {
     let lines = sections.filter { !$0.isEmpty }.joined(separator: [StyledLine(text: "")])
     return lines.map { line in
       let text = line.text.onOneLine
@@ -116,11 +140,11 @@ public struct StoryText {
   }
 
   /// After an ablation its table gives the verdict.
-  private var cause: [StyledLine] {
+  private func cause(titled title: String) -> [StyledLine] {
     guard let cause = story.cause, story.needed == nil || cause.stalls != nil else { return [] }
     let remark: String =
       cause.reruns > 0 ? "tested in \(StoryWords.count(cause.reruns, noun: "rerun"))" : "not tested"
-    return [heading("DECIDING FAULT", remark: remark)] + plain(hanging("  ", text: cause.text))
+    return [heading(title, remark: remark)] + plain(hanging("  ", text: cause.text))
   }
 
   private var happened: [StyledLine] {

@@ -128,9 +128,6 @@ struct ClientConduct: Mechanism {
     let all: [CapturedFlow] = flows(of: node)
     guard let newest = all.last else { return nil }
     let attempts: [CapturedFlow] = all.filter { onset < $0.history.opened }
-    let failed: Int = attempts.count { flow in
-      !run.messages(on: flow).contains { $0.received != nil && !$0.isRequest && !$0.isError }
-    }
     let since: String = story.named.first.map { title(of: $0.impact) } ?? time(onset)
     let ready: String? = run.capture.states.last { $0.node == newest.key.server && $0.moment < end }
       .flatMap {
@@ -142,8 +139,7 @@ struct ClientConduct: Mechanism {
     let tries: String =
       attempts.isEmpty
       ? "never tries to connect again"
-      : "tries to connect \(StoryWords.count(attempts.count, noun: "time")), \(failed) in vain, "
-        + "\(isShort ? "and never after" : "last at") \(time(newest.history.opened))"
+      : "\(words(forAttempts: attempts)), \(isShort ? "and never after" : "last at") \(time(newest.history.opened))"
     let used: [CapturedFlow] = all.filter { onset.instant <= run.life(of: $0).upperBound }
     let lines: [Step] = used.compactMap(lastWords).sorted { $0.moment < $1.moment }
       .grouped { Highlights.template(of: $0.text) }
@@ -159,6 +155,19 @@ struct ClientConduct: Mechanism {
         + "at \(time(onset)), and has \(all.count(where: isOpen)) at \(time(end))"
         + (lines.isEmpty ? "" : ". Their last requests"),
       events: lines.sorted { $0.moment < $1.moment }.suffix(Self.mostExamples))
+  }
+
+  /// A predicate that counts a node's attempts to connect, those that failed, and those that got it no useful reply.
+  private func words(forAttempts attempts: [CapturedFlow]) -> String {
+    let failed: Int = attempts.count { !$0.history.isEstablished }
+    let unanswered: Int = attempts.count { flow in
+      flow.history.isEstablished
+        && !run.messages(on: flow).contains { $0.received != nil && !$0.isRequest && !$0.isError }
+    }
+    let times: String = StoryWords.count(attempts.count, noun: "time")
+    return (failed == 0 ? "connects \(times)" : "tries to connect \(times), \(failed) in vain")
+      + (unanswered == 0
+        ? "" : " (\(StoryWords.count(unanswered, noun: "connection")) without a successful reply)")
   }
 
   /// A timeline entry for the last request on a connection, and for what became of that connection.

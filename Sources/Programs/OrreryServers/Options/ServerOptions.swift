@@ -29,6 +29,8 @@ struct ServerOptions: Sendable {
   @Boxed private(set) var clients: ClientKind = .testPrograms
   /// Whether `clients.templates` is given; if not, test templates that go unrun leave a run undecided.
   private(set) var mentionsTemplates: Bool = false
+  /// Whether the test programs are expected to connect to the servers of every role.
+  private(set) var expectsConnections: Bool = false
   /// What judges the history that a test program writes.
   private(set) var checker: (@Sendable (History) throws(SpecificationError) -> Assessment)?
   /// The nodes over which the clients are spread at first.
@@ -194,6 +196,7 @@ struct ServerOptions: Sendable {
     guard let name else {
       _ = try section.required("count")
       try control.read(&section)
+      expectsConnections = try section.optional("must_connect")?.boolean() ?? false
       if let value = section.optional("checker") { try read(checker: value) }
       return
     }

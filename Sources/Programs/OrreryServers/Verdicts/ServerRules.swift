@@ -38,7 +38,7 @@ enum ServerRule: Int, RuleName {
         because: "This is a mistake in the driver: it must answer every failure with an error.")
     case .testPasses:
       Rule(
-        "test-passes", "a test program exits with code 0",
+        Finding.testProperty, "a test program exits with code 0",
         because:
           "The exit code of a client without a workload is its verdict, unless it hangs or a sanitizer objects."
       )

@@ -138,8 +138,13 @@ struct ServerFiles {
   func tellWhere(seed: UInt64, hasFailed: Bool) {
     guard file.runsServers else { return }
     if let capture { context.hint("\n  traffic  \(capture)") }
-    guard hasFailed || keepsAlways, ScenarioFile.isFolder(folder(of: seed)) else { return }
-    context.hint("\n  logs     \(folder(of: seed))/")
+    guard hasFailed || keepsAlways, let folder = keptFolder(of: seed) else { return }
+    context.hint("\n  logs     \(folder)/")
+  }
+
+  /// The folder with the files of a run; nil if none have been written.
+  func keptFolder(of seed: UInt64) -> String? {
+    ScenarioFile.isFolder(folder(of: seed)) ? folder(of: seed) : nil
   }
 
   /// Only the logs can be read while the run goes on.

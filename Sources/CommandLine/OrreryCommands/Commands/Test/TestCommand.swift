@@ -21,6 +21,7 @@ struct TestCommand {
 
   func run() throws(CommandFailure) -> ExitCode {
     try refuseContradictions()
+    try TestReplay.requireSeed(in: context)
     try ProgramPermission.requireProgram(context.arguments.words[0])
     CommandSecrets.current.warnOfEncodedSecrets(in: context.arguments.words)
     // The user has typed the command, and so allowed it.
@@ -42,16 +43,7 @@ struct TestCommand {
     guard let seed = context.arguments[.replay] else {
       return try TestCampaign(context, date: date, native: prepared.native).run(scenarioAt: path)
     }
-    return try replay(seed, ofScenarioAt: path)
-  }
-
-  /// Repeats one run in this process, and shows what the tests print while they run.
-  private func replay(_ seed: UInt64, ofScenarioAt path: String) throws(CommandFailure) -> ExitCode
-  {
-    var following: CommandContext = context
-    following.presentation.followsLogs = true
-    return try RunCommand(context: following)
-      .runInProcess(context.product.scenario(path), seed: seed, keepsFiles: false, wantsLog: false)
+    return try TestReplay(context).run(seed, ofScenarioAt: path)
   }
 
   private func refuseContradictions() throws(CommandFailure) {

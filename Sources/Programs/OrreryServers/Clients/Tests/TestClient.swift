@@ -47,6 +47,7 @@ extension TestClient {
   }
 
   func observe(_ segments: [Segment], hasWritten: Bool) {
+    group.serverUse.observe(segments)
     deadline.observe(segments, hasWritten: hasWritten)
   }
 

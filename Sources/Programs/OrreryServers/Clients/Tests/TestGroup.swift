@@ -12,10 +12,12 @@ final class TestGroup: ClientGroup {
   private var results: [TestResult] = []
   /// How many tests they have run and skipped; nil unless one of them has told.
   private var count: TestCount?
+  var serverUse: ServerUse
   private var tests: [any TestClient] = []
 
   init(in cluster: Cluster, making make: (HostedNode, TestGroup) -> (any TestClient)?) {
     self.cluster = cluster
+    serverUse = ServerUse(in: cluster)
     tests = cluster.nodes.filter(\.isClient).compactMap { make($0, self) }
   }
 
@@ -26,6 +28,7 @@ final class TestGroup: ClientGroup {
   var isDone: Bool { tests.allSatisfy { $0.isDone || $0.node.isGone } }
 
   func addFigures(to caveats: inout Caveats) {
+    serverUse.report(to: &caveats)
     caveats.tests = results.combinedByName
     guard let count else { return }
     caveats.metrics.append(Metric("tests that ran", hits: count.ran, of: count.ran + count.skipped))
