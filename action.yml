@@ -1,13 +1,28 @@
 name: Orrery
-description: Installs Orrery, runs a campaign against your servers, and keeps its reports.
+description: Installs Orrery, runs a campaign against your servers or your tests, and keeps its reports.
 inputs:
   scenarios:
     description: >-
       Scenario files, separated by white space. The commands in them are allowed to run.
-      Without any, the action only installs Orrery and prepares the runner.
+      Without any, and without `command`, the action only installs Orrery and prepares the runner.
+    default: ""
+  command:
+    description: >-
+      A test command, such as `pytest tests/`, for `orrery test` to run under many seeds, in place of `scenarios`.
+      Bash runs it if it has more than words and quotes, such as variables, pipes or several lines.
+    default: ""
+  services:
+    description: The servers of `command`, as for `--with`; a list such as `postgres,redis`, or a file.
+    default: ""
+  baseline:
+    description: >-
+      The findings.jsonl of an earlier campaign. Only findings that it lacks fail the step,
+      unless `arguments` has its own `--fail-on`.
     default: ""
   arguments:
-    description: Options of `orrery fuzz`, with a limit among them. They are split at white space; no shell reads them.
+    description: >-
+      Options of `orrery fuzz` or `orrery test`, with a limit among them.
+      They are split at white space; no shell reads them.
     default: --for 5m
   seed-from:
     description: The text from which the seeds are derived. Make it empty to give `--seed` or `--seeds` in `arguments`.
@@ -43,7 +58,7 @@ outputs:
     description: The folder with findings.jsonl, junit.xml, findings.sarif, report.html and, after a finding, runs.tar.gz.
     value: ${{ steps.campaign.outputs.reports }}
   exit-code:
-    description: The exit code of `orrery fuzz`.
+    description: The exit code of `orrery fuzz` or `orrery test`.
     value: ${{ steps.campaign.outputs.exit-code }}
 runs:
   using: composite
@@ -92,30 +107,52 @@ runs:
         orrery doctor --require-servers
     - name: Run the campaign
       id: campaign
-      if: ${{ inputs.scenarios != '' }}
+      if: ${{ inputs.scenarios != '' || inputs.command != '' || inputs.services != '' }}
       shell: bash
       working-directory: ${{ inputs.working-directory }}
+      # The tests inherit the job's variables, so these have a prefix that hides none of those.
       env:
-        SCENARIOS: ${{ inputs.scenarios }}
-        ARGUMENTS: ${{ inputs.arguments }}
-        SEED_FROM: ${{ inputs.seed-from }}
-        PART: ${{ inputs.part }}
+        INPUT_SCENARIOS: ${{ inputs.scenarios }}
+        INPUT_COMMAND: ${{ inputs.command }}
+        INPUT_SERVICES: ${{ inputs.services }}
+        INPUT_BASELINE: ${{ inputs.baseline }}
+        INPUT_ARGUMENTS: ${{ inputs.arguments }}
+        INPUT_SEED_FROM: ${{ inputs.seed-from }}
+        INPUT_PART: ${{ inputs.part }}
       run: |
+        fail() { echo "::error::$1"; exit 1; }
+        export -n INPUT_SCENARIOS INPUT_COMMAND INPUT_SERVICES INPUT_BASELINE INPUT_ARGUMENTS INPUT_SEED_FROM INPUT_PART
+        test -z "$INPUT_SCENARIOS" || test -z "$INPUT_COMMAND" || fail "set scenarios or command, but not both"
+        test -z "$INPUT_SERVICES" || test -n "$INPUT_COMMAND" || fail "services needs command"
         reports=$(mktemp -d "$RUNNER_TEMP/orrery-reports.XXXXXX")
         echo "reports=$reports" >>"$GITHUB_OUTPUT"
-        read -ra words <<<"${SCENARIOS//$'\n'/ } ${ARGUMENTS//$'\n'/ }"
-        if test -n "$SEED_FROM"; then words+=(--seed-from "$SEED_FROM"); fi
-        if test -n "$PART"; then words+=(--part "$PART"); fi
+        read -ra words <<<"${INPUT_SCENARIOS//$'\n'/ } ${INPUT_ARGUMENTS//$'\n'/ }"
+        if test -n "$INPUT_BASELINE"; then
+          [[ " ${words[*]} " == *" --fail-on"[\ =]* ]] || words+=(--fail-on new)
+          words+=(--baseline "$INPUT_BASELINE")
+        fi
+        if test -n "$INPUT_SERVICES"; then words+=(--with "$INPUT_SERVICES"); fi
+        if test -n "$INPUT_SEED_FROM"; then words+=(--seed-from "$INPUT_SEED_FROM"); fi
+        if test -n "$INPUT_PART"; then words+=(--part "$INPUT_PART"); fi
+        words+=(--results "$reports/findings.jsonl" --junit "$reports/junit.xml" --sarif "$reports/findings.sarif")
         status=0
-        # The input `version` may name a release that has only --page, the older spelling of --output.
-        orrery fuzz "${words[@]}" --allow-scenario --results "$reports/findings.jsonl" \
-          --junit "$reports/junit.xml" --sarif "$reports/findings.sarif" --page "$reports/report.html" || status=$?
+        if test -n "$INPUT_COMMAND"; then
+          # Orrery builds once for a runner that it can see, so only a command that needs a shell gets one.
+          text=${INPUT_COMMAND%$'\n'}
+          plain=$'^([[:alnum:] ./:=,+@%_-]|\'[^\']*\'|"[^"$`\\]*")+$'
+          assignment='^ *[[:alnum:]_]+='
+          if [[ $text =~ $plain && ! $text =~ $assignment ]]; then eval "set -- $text"; else set -- bash -eo pipefail -c "$text"; fi
+          orrery test "${words[@]}" --output "$reports/report.html" -- "$@" || status=$?
+        else
+          # The input `version` may name a release that has only --page, the older spelling of --output.
+          orrery fuzz "${words[@]}" --allow-scenario --page "$reports/report.html" || status=$?
+        fi
         echo "exit-code=$status" >>"$GITHUB_OUTPUT"
         # An artifact would leave out the hidden files of a server's data, and lose their modes.
         if test -d .orrery/runs; then
           tar -czSf "$reports/runs.tar.gz" -C .orrery runs || echo "::warning::runs.tar.gz is incomplete"
         fi
-        if test -n "$PART" && test "$status" -le 2; then exit 0; fi
+        if test -n "$INPUT_PART" && test "$status" -le 2; then exit 0; fi
         exit "$status"
     - name: Keep the reports
       if: ${{ always() && steps.campaign.outputs.reports != '' && inputs.artifact != '' }}
