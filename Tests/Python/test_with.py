@@ -178,6 +178,29 @@ def test_faults_that_never_hit_are_no_pass(project):
     assert "never hit" in output
 
 
+def test_a_server_that_no_test_connects_to_is_named(project):
+    project.write("two.json5", """{ orrery: 1, name: "two", clients: { command: ["false"] },
+        system: { protocol: "programs", roles: { cache: 1, queue: 1 }, options: { programs: {
+            cache: { command: ["tools/redis-server"], ready: { port: 6379 } },
+            queue: { command: ["tools/redis-server", "--port", "7000"], ready: { port: 7000 } } } } } }""")
+    output = project.orrery("test --with two.json5 --seed 1 --runs 1 --jobs 1 -- sh suite 7000")
+    assert "no test connected to cache" in output and "no test connected to queue" not in output
+
+
+def test_one_run_with_a_connection_is_enough(project):
+    project.write("once", "test $ORRERY_SEED = 0x1 || . ./suite")
+    assert "no test connected" not in project.orrery("test --with redis --seed 1 --runs 2 --jobs 1 -- sh once 6379")
+    assert "untested no test connected to redis" in project.orrery("test --with redis --replay 1 -- sh once 6379")
+
+
+@pytest.mark.parametrize("options, answer", [
+    ("--seed 1 --runs 2 --jobs 1", "inconclusive"), ("--replay 1", "undecided"),
+    ("--replay 1 --json", '"verdict":"unknown"')])
+def test_faults_in_servers_that_no_test_uses_are_no_pass(project, options, answer):
+    output = project.orrery(f"test --with redis --faults production {options} -- sh -c '/bin/sleep 5'", 2)
+    assert answer in output and "no test connected to any server" in output
+
+
 @pytest.mark.parametrize("line", [
     "java.lang.IllegalStateException: Could not find a valid Docker environment.",
     "E docker.errors.DockerException: Error while fetching server API version",

@@ -1,0 +1,90 @@
+"""`orrery test --replay`, and the choice of a test by `--test`."""
+import json
+import re
+
+import pytest
+
+PATH = "/usr/bin:/bin"
+TAP = """printf '%s\\n' 'TAP version 13' 1..4 'ok 1 - adds up' \\
+    'not ok 2 - draws a coin' '  ---' "  error: 'tails'" '  ...' \\
+    'not ok 3 - is broken' '  ---' "  error: 'in pieces'" '  ...' 'ok 4 - prints # SKIP no printer'
+exit 1"""
+RACE = """
+import threading, time, unittest
+
+class Suite(unittest.TestCase):
+    def test_always(self):
+        self.fail("every time")
+
+    def test_sleeps(self):
+        done = []
+        threading.Thread(target=lambda: done.append(1)).start()
+        time.sleep(0.01)
+        self.assertTrue(done)
+"""
+
+
+def replay(lab, script, options="", code=1):
+    """Returns what Orrery prints after the output of the tests."""
+    lab.write("suite.sh", script + "\n")
+    return lab.orrery(f"test --replay 1 {options} -- sh -c 'trap \"echo THE-END\" EXIT; . ./suite.sh'", code,
+                      PATH=PATH).partition("THE-END ")[2]
+
+
+def test_the_answer_comes_first_and_nothing_is_about_clusters(lab):
+    text = replay(lab, TAP)
+    assert text.startswith("FAIL draws a coin failed tails"), text
+    assert "also is broken failed" in text and "tests 2 failed, 1 passed, 1 skipped" in text
+    for word in "properties", "NODES", "faults", "PICTURE", "WHY THIS IS WRONG", "IN SHORT":
+        assert word not in text
+    assert "test-passes" in lab.orrery(re.search(r"events orrery (.*--log)", text)[1], 1, PATH=PATH)
+
+
+@pytest.mark.parametrize("name, answer", [
+    ("is broken", "FAIL is broken failed in pieces"),
+    ("adds up", "test adds up passed in this run FAIL draws a coin failed is broken failed"),
+    ("prints", "test prints was skipped in this run: no printer"),
+    ("is brokne", "test this run has no test named is brokne; near names: is broken FAIL"),
+    ("coin", "test this run has no test named coin; near names: draws a coin FAIL"),
+])
+def test_a_test_is_chosen_by_its_name_and_the_exit_code_is_that_of_the_run(lab, name, answer):
+    text = replay(lab, TAP, f"--test '{name}'")
+    assert text.startswith(answer), text
+
+
+def test_a_record_has_the_chosen_test_first(lab):
+    record = json.loads(replay(lab, TAP, "--json --test 'is broken'"))
+    assert record["finding"]["subject"]["test"] == "is broken" and "is broken" in record["story"]["headline"]
+    assert [other["subject"]["test"] for other in record["further_findings"]] == ["draws a coin"]
+
+
+def test_a_quiet_replay_of_a_further_test_is_still_the_same_run(lab):
+    assert replay(lab, TAP, "-q --test 'is broken'").startswith("FAIL is broken failed")
+
+
+def test_a_test_that_was_only_counted_is_not_called_passed(lab):
+    text = replay(lab, "echo '3 passed in 0.10s'", "--test t.py::test_a", 0)
+    assert "no test named t.py::test_a; the runner counted 3 tests without naming them" in text
+    assert "ok no failures" in text
+
+
+@pytest.mark.parametrize("end, reason", [("exit 1", "exited with code 1"), ("while :; do sleep 4; done", "no progress")])
+def test_a_test_that_did_not_end_is_told_as_such(lab, end, reason):
+    script = f"echo '=== RUN   TestA'; echo '--- PASS: TestA (0.00s)'; echo '=== RUN   TestB'; echo THE-END; {end}"
+    text = replay(lab, "trap - EXIT; " + script, "--test TestB")
+    assert "FAIL TestB began and did not end" in text and reason in text, text
+
+
+def test_a_test_needs_a_seed(lab):
+    assert "--test needs --replay SEED" in lab.orrery("test --test a -- true", 64, PATH=PATH)
+
+
+@pytest.mark.slow
+def test_the_stall_is_that_of_the_chosen_test(lab):
+    lab.write("test_suite.py", RACE)
+    command = "-- python3 -S -m unittest"
+    table = lab.orrery(f"test -q --seed 5 --runs 6 --jobs 1 {command}", 1, PATH=PATH)
+    name, seed = re.search(r"flaky (test_sleeps \S+) .*? --replay (\w+)", table).groups()
+    text = lab.orrery(f"test --replay {seed} --test '{name}' {command}", 1, PATH=PATH)
+    assert re.search(r"FAIL test_sleeps .* DECIDING STALL .* needed: .* was held for .* also test_always", text), text
+    assert "was held for" not in lab.orrery(f"test --replay {seed} {command}", 1, PATH=PATH)
