@@ -5,6 +5,7 @@ import subprocess
 from xml.etree import ElementTree
 
 import pytest
+from runner_suites import run_suite
 
 PATH = "/usr/bin:/bin"
 SUITE = """
@@ -96,9 +97,91 @@ def test_what_was_refused_stands_above_all_failures(lab):
     assert "accept_refusals" not in text
 
 
+def table(lab, script, code, options):
+    """The tests of the summary by their names, and the summary."""
+    lab.write("suite.sh", script)
+    answer = run_suite(lab, {}, "sh suite.sh", options)
+    assert answer.code == code
+    return {test["name"]: test for test in answer.summary["tests"]}, answer.summary
+
+
+def test_the_table_in_json_has_each_outcome_with_its_runs_and_seeds(lab):
+    tests, _ = table(lab, """
+        echo '=== RUN   TestSound'; echo '--- PASS: TestSound (0.00s)'
+        echo '=== RUN   TestSkips'; echo '    a_test.go:3: no database'; echo '--- SKIP: TestSkips (0.00s)'
+        echo '=== RUN   TestDies'; case $ORRERY_SEED in 0x2|0x4) exit 1; esac; echo '--- PASS: TestDies (0.00s)'
+        echo '=== RUN   TestLast'; echo '--- PASS: TestLast (0.00s)'; echo PASS""", 1, "--runs 4 --seed 1")
+    assert {name: test["outcome"] for name, test in tests.items()} == {
+        "TestSound": "always_passes", "TestSkips": "skipped", "TestDies": "flaky", "TestLast": "passes_when_run"}
+    dies = tests["TestDies"]
+    assert (dies["runs"]["unfinished"], dies["failure_rate"], dies["seeds"]) == (2, 0.5, ["0x2", "0x4"])
+    assert tests["TestLast"]["runs"]["not_reached"] == 2 and tests["TestSkips"]["skip_reason"] == "no database"
+
+
+def test_limits_bound_only_the_display(lab):
+    text = shell(lab, "echo 1..300; seq 300 | sed 's/.*/not ok & - case &/'; exit 1", 1, "--runs 1 --seed 1")
+    assert text.startswith("300 failed (1 run") and "280 more" in text
+
+
+def test_failures_without_names_are_no_passes_and_no_known_failure_hides_them(lab):
+    script = "echo 'FAILED t.py::test_a - no'; echo \"$(cat count) failed, 2 passed in 0.10s\"; exit 1"
+    lab.write("count", "1")
+    shell(lab, script, 1, "--runs 1 --seed 1 --results known.jsonl")
+    assert "all known" in shell(lab, script, 0, "--runs 1 --seed 1 --baseline known.jsonl --fail-on new")
+    lab.write("count", "3")
+    text = shell(lab, script, 1, "--runs 1 --seed 1 --baseline known.jsonl --fail-on new")
+    assert text.startswith("1 failed, 2 failed without names, 1 new, 2 passed")
+
+
+def test_a_failure_behind_exit_code_0_is_a_finding_only_if_the_totals_bear_it_out(lab):
+    shell(lab, "echo 'FAILED t.py::test_a - no'; echo '1 failed, 2 passed in 0.10s'", 1)
+    shell(lab, "echo 'FAILED t.py::test_a - no'; echo '3 passed in 0.10s'", 2)
+
+
+def test_skips_stand_in_the_headline_and_in_junit(lab):
+    script = "echo 1..4; echo 'ok 1 - a'; echo 'ok 2 - b # SKIP slow'; for n in 3 4; do echo ok $n - c$n '# SKIP no db'; done"
+    text = shell(lab, script, options="--runs 2 --seed 1 --junit j.xml")
+    assert text.startswith('no failures, 1 always passes, 3 skipped ("no db") (2 runs')
+    suite = ElementTree.parse(lab.folder / "j.xml").findall("testsuite")[-1]
+    assert [skip.get("message") for skip in suite.iter("skipped")] == ["slow", "no db", "no db"]
+
+
+def test_a_test_that_needs_docker_leaves_the_others_their_rates(lab):
+    tests, _ = table(lab, """
+        echo 1..2; echo 'not ok 1 - builds'; echo '# Cannot connect to the Docker daemon'
+        test $ORRERY_SEED = 0x2 && echo 'not ok 2 - adds' || echo 'ok 2 - adds'; exit 1""", 1, "--runs 3 --seed 1")
+    assert (tests["builds"]["outcome"], tests["adds"]["outcome"]) == ("undecided", "flaky")
+    assert tests["adds"]["runs"]["passed"] == 2
+
+
+def test_shards_merge_to_the_table_of_the_whole_campaign(lab):
+    script = "echo 1..2; echo 'ok 1 - a'; case $ORRERY_SEED in *[0-7]) echo 'not ok 2 - b'; exit 1; esac; echo 'ok 2 - b'"
+    whole, _ = table(lab, script, 1, "--runs 16 --seed-from main --results all.jsonl")
+    for part in 1, 2:
+        table(lab, script, 1, f"--runs 16 --seed-from main --part {part}/2 --results parts/")
+    merged = json.loads(lab.orrery("merge --json parts", 1))["tests"]
+    assert merged == list(whole.values()) and whole["b"]["failure_rate"] == 0.5
+    text = lab.orrery("merge parts --baseline all.jsonl --fail-on new")
+    assert text.startswith("1 flaky, all known, 1 always passes (16 runs, 2 parts)") and "orrery test " in text
+
+
+def test_the_expected_time_follows_the_first_run(lab):
+    lab.write("suite.sh", "true")
+    assert re.search(r"expect about [\d.]+ s for 5 runs", lab.orrery("test --jobs 1 --runs 5 -- sh suite.sh", PATH=PATH))
+
+
+@pytest.mark.parametrize("second, code, outcome", [("ok", 2, "always_passes"), ("not ok", 1, "always_fails")])
+def test_what_passes_only_natively_is_undecided(lab, second, code, outcome):
+    tests, summary = table(lab, f"""
+        echo 1..2; test -n "$ORRERY_SEED" && echo 'not ok 1 - limited' || echo 'ok 1 - limited'
+        echo '{second} 2 - other'; exit 1""", code, "--runs 2 --seed 1 --native-check")
+    assert (tests["limited"]["outcome"], tests["other"]["outcome"]) == ("undecided", outcome)
+    assert len(summary["findings"]) == (code == 1)
+
+
 def test_a_suite_that_skips_everything_is_no_pass(lab):
     text = shell(lab, "echo '3 skipped in 0.10s'", 2)
-    assert text.startswith("inconclusive (2 runs") and "ran 0 tests" in text
+    assert text.startswith("inconclusive, 3 skipped (2 runs") and "ran 0 tests" in text
 
 
 @pytest.mark.parametrize("line, code, message", [

@@ -45,7 +45,7 @@ extension Runner {
   static func timingHints(in line: OutputLine) -> [TimingHint] { [] }
 }
 
-/// The runners that Orrery knows, and the union of their grammars.
+/// The test runners whose output Orrery can read, with the searches of a log line that ask all of them.
 enum Runners {
   /// If several runners read the same line outside any recognised run, the earliest in this list counts.
   static var all: [any Runner.Type] {

@@ -35,6 +35,9 @@ struct TestCampaign {
     var campaign: FinishedCampaign = try CampaignRunner.run(options(for: path), in: context)
     // The tests start after the boot, so few boots leave nothing about them untested.
     campaign.review.bootShortages = []
+    if context.arguments.isGiven(.nativeCheck) {
+      try NativeCheck(command: native, context: context).apply(to: &campaign.review)
+    }
     if context.options.wantsJSON || context.options.wantsPlain {
       try CampaignReporter(campaign).write()
     } else {

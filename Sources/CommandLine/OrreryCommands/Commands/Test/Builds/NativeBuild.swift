@@ -16,6 +16,19 @@ enum NativeBuild {
     _ words: [String], with environment: EnvironmentChange,
     hiding isNoise: (String) -> Bool = { _ in false }
   ) throws(CommandFailure) -> [String] {
+    let (lines, isSuccess): ([String], Bool) = try output(
+      of: words, with: environment, as: "the build")
+    guard !isSuccess else { return lines }
+    throw CommandFailure(
+      badInput: CommandSecrets.current.masking(
+        lines.filter { !isNoise($0) }.map { $0 + "\n" }.joined())
+        + "\(Program.name) test: the build failed, so no test has run\n")
+  }
+
+  /// Runs a command to its end, and returns its output and whether it succeeded; `work` names it after Ctrl-C.
+  static func output(of words: [String], with environment: EnvironmentChange, as work: String)
+    throws(CommandFailure) -> (lines: [String], isSuccess: Bool)
+  {
     let child: ChildProcess
     do throws(ProcessError) {
       child = try ChildProcess.spawn(
@@ -37,13 +50,9 @@ enum NativeBuild {
     if let code = Interrupt.exitCode {
       child.signal(SIGINT)
       _ = child.wait()
-      throw CommandFailure("\(Program.name) test: the build was stopped\n", code: code)
+      throw CommandFailure("\(Program.name) test: \(work) was stopped\n", code: code)
     }
-    guard child.wait() != .code(0) else { return lines }
-    throw CommandFailure(
-      badInput: CommandSecrets.current.masking(
-        lines.filter { !isNoise($0) }.map { $0 + "\n" }.joined())
-        + "\(Program.name) test: the build failed, so no test has run\n")
+    return (lines, child.wait() == .code(0))
   }
 
   /// A word for any `sh`; `ShellWord` may need bash.
