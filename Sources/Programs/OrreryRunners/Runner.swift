@@ -15,6 +15,9 @@ protocol Runner {
   /// Whether a command, which is not empty, starts this runner in order to run tests.
   static func isStarted(by command: [String]) -> Bool
 
+  /// Whether a command gets this runner's options, although only its output will show that it starts the runner.
+  static func mayBeStarted(by command: [String]) -> Bool
+
   /// Adds, to a command that starts this runner, the options that make it name every test.
   static func namingEveryTest(in command: [String]) -> [String]
 
@@ -38,6 +41,7 @@ extension Runner {
   static var name: String { "\(Self.self)" }
   static var variables: [RunnerVariable] { [] }
   static func isStarted(by command: [String]) -> Bool { false }
+  static func mayBeStarted(by command: [String]) -> Bool { isStarted(by: command) }
   static func namingEveryTest(in command: [String]) -> [String] { command }
   mutating func finish(_ transcript: inout Transcript) {}
   static func failedTest(in text: String) -> String? { nil }

@@ -30,7 +30,8 @@ package enum RunnerCommands {
   /// Returns a command with the options that make its runner name every test; any other command stays as it is.
   package static func namingEveryTest(in command: [String]) -> [String] {
     guard !command.isEmpty else { return command }
-    return Runners.all.first { $0.isStarted(by: command) }?.namingEveryTest(in: command) ?? command
+    return Runners.all.first { $0.mayBeStarted(by: command) }?.namingEveryTest(in: command)
+      ?? command
   }
 }
 

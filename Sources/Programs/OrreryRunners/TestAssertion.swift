@@ -35,7 +35,8 @@ package struct TestAssertion {
   private static let rankOfTestBody: Int = 1
 
   private static let sourceEndings: [String] = [
-    ".py", ".go", ".rs", ".java", ".kt", ".js", ".mjs", ".ts", ".rb", ".cc", ".cpp",
+    ".py", ".go", ".rs", ".java", ".kt", ".js", ".mjs", ".ts", ".rb", ".cc", ".cpp", ".cjs", ".php",
+    ".t",
   ]
 
   private static let fixtureSigns: [FixtureSigns] = [
@@ -53,7 +54,7 @@ package struct TestAssertion {
   /// `setup` or `teardown`, if it was a fixture that failed.
   let fixturePhase: String?
   /// What tells this failure from the test's others, without the values and line numbers that would split it.
-  let error: String?
+  private(set) var error: String?
 
   /// The message followed by the location.
   var text: String { message + (location.map { " (\($0))" } ?? "") }
@@ -88,10 +89,20 @@ package struct TestAssertion {
     }
   }
 
+  /// Creates the assertion for a reason that a runner's reader has found by itself.
+  init(_ reason: FailureReason, hiding secrets: Secrets) {
+    self.init(message: reason.message, in: [""] + reason.frames, hiding: secrets)
+    if !reason.isSigned { error = nil }
+  }
+
   private init?(_ section: [String], hiding secrets: Secrets) {
     guard let text = Self.message(in: Array(section.dropFirst()), below: section[0]) else {
       return nil
     }
+    self.init(message: text, in: section, hiding: secrets)
+  }
+
+  private init(message text: String, in section: [String], hiding secrets: Secrets) {
     let locations: [String] = section.compactMap(Self.location).map { secrets.masking($0) }
     // Python lists the innermost frame last, and other languages list it first.
     location = locations.last?.has(".py:") == true ? locations.last : locations.first

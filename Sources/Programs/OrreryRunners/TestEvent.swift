@@ -9,6 +9,9 @@ struct TestID: Comparable {
   /// It is zero if the runner's names are unique, so that every mention of a name means the same test.
   var scope: Int = 0
 
+  /// Stands for the test in which a run ended early, under a runner that does not announce its tests.
+  static func unnamed(at line: Int) -> TestID { TestID(name: "(unnamed)", scope: line) }
+
   static func < (left: TestID, right: TestID) -> Bool {
     (left.name, left.scope) < (right.name, right.scope)
   }
@@ -28,6 +31,8 @@ enum TestEvent {
   case skipped(TestID?, reason: String?)
   /// The line heads the runner's report about a failed test.
   case reportBegan(TestID)
+  /// The runner's reason for a test's failure, where `TestAssertion` cannot find it by a heading.
+  case explained(TestID, FailureReason)
   /// The title of a failure's report, which stands in for the test's name if the log names no failed test.
   case reportTitle(String)
   /// A test has ended, in a line that is only used for counting, such as one of pytest's dots.
@@ -49,6 +54,7 @@ enum TestEvent {
     case .began(let test), .passed(let test), .failed(let test, _), .reportBegan(let test): test
     case .passedOnRetry(let test), .unfinished(let test): test
     case .skipped(let test, _): test
+    case .explained(let test, _): test
     default: nil
     }
   }
@@ -67,6 +73,15 @@ enum TestEvent {
 
   var isFailure: Bool { if case .failed = self { true } else { false } }
   var isTotals: Bool { if case .totals = self { true } else { false } }
+}
+
+/// Why a test failed, in its runner's words.
+struct FailureReason {
+  let message: String
+  /// Lines that may name the place of the failure, the innermost frame first.
+  var frames: [String] = []
+  /// Whether the message enters the test's signature; not for a runner whose failures 0.5.0 signed without it.
+  var isSigned: Bool = true
 }
 
 /// What the line that reports a failure tells about when the test ran.

@@ -176,6 +176,16 @@ package struct TestResults {
     return Failure(test: test, assertion: nil, span: nil)
   }
 
+  /// Chooses between the assertion in a test's report and the first reason that its runner's reader has given.
+  private func assertion(of id: TestID, reported: TestAssertion?) -> TestAssertion? {
+    for reading in readings {
+      guard case .explained(id, let reason) = reading.event else { continue }
+      let given: TestAssertion = TestAssertion(reason, hiding: log.secrets)
+      return reason.isSigned ? given : reported ?? given
+    }
+    return reported
+  }
+
   /// Finds the runner's report about a failed test, and the time at which the test ran.
   func failure(of id: TestID) -> Failure {
     let lines: SortedMap<TestID, [Int]> = failureLines
@@ -183,12 +193,13 @@ package struct TestResults {
       names.isGoTest(id) ? lines.keys.filter { GoTest.isSubtest($0, of: id) } : []
     let reports: [TestAssertion.Report] = TestAssertion.reports(
       of: names.test(id).name, in: log.lines, hiding: log.secrets)
-    let assertion: TestAssertion? = reports.filter { report in
+    let reported: TestAssertion? = reports.filter { report in
       guard let owner = names.owner(ofLine: log.droppedLines + report.index + 1) else {
         return true
       }
       return owner == id || names.isGoTest(id) && GoTest.isSubtest(owner, of: id)
     }.best
+    let assertion: TestAssertion? = self.assertion(of: id, reported: reported)
     var test: FailedTest = names.test(id, hiding: log.secrets)
     assertion?.describe(&test)
     test.hasFailedSubtest = !subtests.isEmpty

@@ -56,6 +56,9 @@ struct Transcript {
     entries.append(Entry(line: earlier, event: event))
   }
 
+  /// Notes that the current line reports a failure, whose event is recorded once the run is known as a whole.
+  mutating func noteFailure(_ timing: FailureTiming) { failureTiming = timing }
+
   /// The entries from a line on.
   func entries(since first: Int) -> ArraySlice<Entry> {
     entries[((entries.lastIndex { $0.line < first } ?? -1) + 1)...]
@@ -74,6 +77,15 @@ struct Transcript {
     if runs.last?.isRecognised == false { runs.removeLast() }
     runs.append(
       Run(first: line, last: line, isRecognised: hasBanner, coversEarlierLines: !hasBanner))
+  }
+
+  /// Records earlier lines as a recognised run of their own, in place of any run that was not recognised.
+  mutating func claim(_ lines: ClosedRange<Int>, isComplete: Bool = true) {
+    if runs.last?.isRecognised == false { runs.removeLast() }
+    runs.append(
+      Run(
+        first: lines.lowerBound, last: lines.upperBound, isRecognised: true, isComplete: isComplete,
+        coversEarlierLines: false))
   }
 
   /// Begins a run without a banner, unless one is going on.
