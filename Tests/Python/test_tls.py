@@ -4,6 +4,8 @@ import os
 import re
 import subprocess
 
+import pytest
+
 SERVER = """
 import os, socket, ssl
 context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -99,6 +101,54 @@ def test_a_key_log_of_the_scenario_opens_no_secret(lab):
     [log] = lab.folder.glob(".orrery/runs/*/n2/**/keys")
     lines = [line for line in log.read_bytes().splitlines() if line.startswith(b"CLIENT_TRAFFIC")]
     assert [line in (lab.folder / "traffic").read_bytes() for line in lines] == [False, True]
+
+
+SINK = SERVER[:SERVER.index("        head = []")] + "        file.read()\n"
+# The library hpack has encoded these header blocks, which have a bearer token in Huffman code.
+ENCODED = """
+import gzip, struct
+def frame(kind, flags, body): return len(body).to_bytes(3, "big") + bytes([kind, flags, 0, 0, 0, 1]) + body
+def h2(block, *data):
+    head = b"PRI * HTTP/2.0\\r\\n\\r\\nSM\\r\\n\\r\\n" + frame(1, 0, block[:9]) + frame(9, 4, block[9:])
+    return head + b"".join(frame(0, 0, part) for part in data)
+def chunked(*parts):
+    head = b"POST / HTTP/1.1\\r\\nTransfer-Encoding: chunked\\r\\n\\r\\n"
+    return head + b"".join(b"%x\\r\\n%s\\r\\n" % (len(part), part) for part in [*parts, b""])
+def send(data):
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    context.keylog_filename = "keys"
+    with context.wrap_socket(socket.create_connection(("n1", 443))) as connection:
+        connection.sendall(data)
+        connection.unwrap()
+secret = bytes.fromhex("8284578dba51d85b14fdecef85927ea5ab")
+public = bytes.fromhex("8284578aba51d85b14aed8e8313f")
+grpc = public + b"\\x0f\\x10\\x10application/grpc"
+packed = gzip.compress(b"Zq7w-token" * 9)
+"""
+IS_PUBLISHED = {
+    "h2(secret)": False, "h2(public, b'some', b' text')": True, "h2(public, b'Zq7w-', b'token')": False,
+    "h2(public, packed)": False, "h2(public)[:-1]": False,
+    "h2(grpc, struct.pack('>BI', 0, 2) + bytes([8, 1]))": True,
+    "h2(grpc, struct.pack('>BI', 1, 2) + bytes([8, 1]))": False,
+    "chunked(b'some', b' text')": True, "chunked(b'Zq7w-', b'token')": False, "request('', packed)": False,
+    "request('', b'text').replace(b'Content', b'Content-Encoding: br\\r\\nContent')": False,
+    "b'*1\\r\\n$4\\r\\nPING\\r\\n'": True, "b'*1\\r\\n$%d\\r\\n%s\\r\\n' % (len(packed), packed)": False,
+    "b'a line of text'": True, "bytes(range(200, 0, -1))": False,
+}
+
+
+@pytest.mark.slow
+def test_keys_are_published_only_for_traffic_that_was_searched(lab):
+    lab.write(".env.test", "API_TOKEN=Zq7w-token\n")
+    prepare(lab, ENCODED + "\n".join(f"send({data})" for data in IS_PUBLISHED),
+            clients={"env": {"SSLKEYLOGFILE": "keys"}})
+    lab.write("server.py", SINK + "        peer.unwrap()\n")
+    lab.orrery("replay s.json5@1 --allow-scenario --pcap traffic --keep", PATH="/usr/bin")
+    [log] = lab.folder.glob(".orrery/runs/*/n2/**/keys")
+    lines = [line for line in log.read_bytes().splitlines() if line.startswith(b"CLIENT_TRAFFIC")]
+    traffic = (lab.folder / "traffic").read_bytes()
+    assert dict(zip(IS_PUBLISHED, [line in traffic for line in lines])) == IS_PUBLISHED
 
 
 def test_every_user_of_an_image_may_append_keys(lab):

@@ -51,6 +51,8 @@ package final class CapturedMessage {
   /// The IDs of further calls that this reply answers unless they already have a reply, as a cumulative acknowledgement
   /// does.
   let otherCalls: Range<Int>
+  /// Whether the message has or announces content that its decoder cannot read, such as compressed records.
+  let hasUnreadContent: Bool
   package internal(set) var reply: CapturedMessage?
   package internal(set) weak var request: CapturedMessage?
 
@@ -61,7 +63,7 @@ package final class CapturedMessage {
     (text, role, self.bytes, self.isRequest) = (decoded.text, decoded.role, bytes, isRequest)
     (isError, call) = (decoded.isError && !isRequest, decoded.call)
     (operation, key, setsWatch) = (decoded.operation, decoded.key, decoded.setsWatch)
-    otherCalls = decoded.otherCalls
+    (otherCalls, hasUnreadContent) = (decoded.otherCalls, decoded.hasUnreadContent)
     let ends: CapturedFlow.Key = flow.key
     (sender, recipient) = isRequest ? (ends.client, ends.server) : (ends.server, ends.client)
     (self.flow, port, sent, received) = (flow.number, ends.ports[1], times.sent, times.received)

@@ -60,12 +60,12 @@ package struct TLSTraffic {
     let all: [String] = capture.tls.lines.sorted()
     guard !capture.secrets.isEmpty else { return all }
     guard capture.overflow == nil else { return [] }
-    let secrets: Secrets = capture.secrets.withoutWords
+    let search: SecretSearch = SecretSearch(secrets: capture.secrets.withoutWords)
     var harmless: Set<String> = []
     for flow in capture.flows {
       guard let hello = flow.hello, let plain = flow.decrypted,
         capture.plainRecords[flow.number]?.contains(where: \.isSealed) == false,
-        plain.streams.allSatisfy({ secrets.masking($0.bytes) == $0.bytes })
+        search.clears(plain)
       else { continue }
       let random: ArraySlice<UInt8> = flow.streams[0].bytes[
         hello + clientRandom.lowerBound..<hello + clientRandom.upperBound]

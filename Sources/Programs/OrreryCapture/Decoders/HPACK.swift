@@ -34,7 +34,11 @@ struct HPACK {
   private var capacity: Int = initialCapacity
 
   /// Decodes a header block and updates the dynamic table; nil if the block is damaged.
-  mutating func fields(in block: ArraySlice<UInt8>) -> [Field]? {
+  ///
+  /// `read` gets the whole text of each name and value that the block spells out.
+  mutating func fields(
+    in block: ArraySlice<UInt8>, reading read: (ArraySlice<UInt8>) -> Void = { _ in }
+  ) -> [Field]? {
     var (cursor, fields): (ByteCursor, [Field]) = (ByteCursor(block), [])
     while let first = cursor.rest.first {
       let form: Representation = Representation(firstByte: first)
@@ -42,10 +46,13 @@ struct HPACK {
       if form == .sizeUpdate {
         capacity = number
       } else {
-        let hasLiteralName: Bool = number == 0 && form != .indexed
-        guard var field = hasLiteralName ? Self.name(from: &cursor) : entry(at: number),
+        let name: ArraySlice<UInt8>? =
+          number == 0 && form != .indexed ? Self.string(from: &cursor) : nil
+        guard var field = name.map({ Field($0.printable, "", $0.count) }) ?? entry(at: number),
           let value = form == .indexed ? [] : Self.string(from: &cursor)
         else { return nil }
+        read(name ?? [])
+        read(value)
         if form != .indexed { field.value = value.printable }
         if form == .literalWithIndexing {
           let entrySize: Int = field.nameLength + value.count + Self.entryOverhead
@@ -64,10 +71,6 @@ struct HPACK {
       return table.dropLast(index - Self.staticTable.count - 1).last?.field
     }
     return Self.staticTable.at(index - 1).map { ($0.name, $0.value, $0.name.utf8.count) }
-  }
-
-  private static func name(from cursor: inout ByteCursor) -> Field? {
-    string(from: &cursor).map { ($0.printable, "", $0.count) }
   }
 
   /// Reads an integer that begins in the lowest `bits` bits of a byte, and continues in further bytes if those bits are

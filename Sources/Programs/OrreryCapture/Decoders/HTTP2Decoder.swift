@@ -2,7 +2,7 @@
 ///
 /// Adjacent frames of one stream form one message, but each gRPC message of a streaming call stands alone.
 struct HTTP2Decoder: WireDecoder {
-  private struct Frame {
+  struct Frame {
     static let data: Int = 0
     static let headers: Int = 1
     static let reset: Int = 3

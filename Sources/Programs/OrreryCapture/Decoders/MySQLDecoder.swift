@@ -36,6 +36,8 @@ struct MySQLDecoder: WireDecoder {
 
   /// The capability flag by which a client asks for TLS.
   private static let ssl: Int = 1 << 11
+  /// The capability flags by which a client asks for compression with zlib and with Zstandard.
+  private static let compression: Int = 1 << 5 | 1 << 26
   /// The capability flag by which parameters come with a count and names.
   private static let queryAttributes: Int = 1 << 27
   /// MariaDB's ID for the statement that was prepared last.
@@ -81,7 +83,9 @@ struct MySQLDecoder: WireDecoder {
       return Decoded("encryption request", as: .handshake, call: Decoded.noCall)
     }
     (hasLoggedIn, capabilities) = (true, capabilities.map { $0 & flags })
-    return Decoded("login", as: .handshake)
+    var login: Decoded = Decoded("login", as: .handshake)
+    login.hasUnreadContent = (capabilities ?? flags) & Self.compression != 0
+    return login
   }
 
   private mutating func command(_ body: inout ByteCursor) -> Decoded? {

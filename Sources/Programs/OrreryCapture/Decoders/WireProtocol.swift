@@ -24,6 +24,8 @@ struct Decoded {
   var setsWatch: Bool = false
   /// Whether the message only ends a stream of HTTP/2 whose content came in earlier messages.
   var onlyEndsStream: Bool = false
+  /// Whether the message has or announces content that the decoder cannot read, such as compressed records.
+  var hasUnreadContent: Bool = false
   /// Returns the final text, for a message whose values can be shown only after later messages have described their
   /// types.
   var revision: (() -> String)?

@@ -73,18 +73,22 @@ struct KafkaDecoder: WireDecoder {
     let isRead: Bool = reader.read((isRequest ? api?.request : api?.reply) ?? [])
     topics = reader.topics
     let role: CapturedMessage.Role = Self.handshakes.contains(header.key) ? .handshake : .ordinary
-    guard !isRequest else {
+    var decoded: Decoded
+    if isRequest {
       let name: String = KafkaSchema.names[header.key] ?? "Api\(header.key)"
       if reader.expectsReply { open[header.call] = header }
-      return Decoded(
+      decoded = Decoded(
         reader.text.isEmpty ? name : "\(name) \(reader.text)",
         as: reader.expectsReply ? role : .oneWay, call: reader.expectsReply ? header.call : nil,
         operation: name, key: reader.firstName)
+    } else {
+      let success: String = header.key == KafkaSchema.fetch.key ? "no records" : "OK"
+      let plain: String = api == nil || !isRead ? "\(size + 4) bytes" : success
+      decoded = Decoded(
+        reader.text.isEmpty ? plain : reader.text, as: role, isError: reader.isError,
+        call: header.call)
     }
-    let success: String = header.key == KafkaSchema.fetch.key ? "no records" : "OK"
-    let plain: String = api == nil || !isRead ? "\(size + 4) bytes" : success
-    return Decoded(
-      reader.text.isEmpty ? plain : reader.text, as: role, isError: reader.isError,
-      call: header.call)
+    decoded.hasUnreadContent = !isRead || reader.hasUnreadRecords
+    return decoded
   }
 }

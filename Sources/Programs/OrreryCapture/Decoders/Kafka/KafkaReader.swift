@@ -18,6 +18,8 @@ struct KafkaReader {
   private(set) var firstName: String?
   private(set) var isError: Bool = false
   private(set) var expectsReply: Bool = true
+  /// Whether some records are compressed, cut short or of an old format.
+  private(set) var hasUnreadRecords: Bool = false
   /// How many values have been shown.
   private var shownCount: Int = 0
   /// What comes before the next value: a comma between the elements of an array, and otherwise a space.
@@ -153,7 +155,11 @@ struct KafkaReader {
       // producer's state follow them.
       guard batch.take(9)?.dropFirst(4).first == 2, let attributes = batch.bigEndian(2),
         batch.take(34) != nil, let number = batch.bigEndian(4)
-      else { return show("\(records.count) bytes") }
+      else {
+        hasUnreadRecords = true
+        return show("\(records.count) bytes")
+      }
+      if attributes & Self.compressionMask != 0 { hasUnreadRecords = true }
       // A control batch has the marker of a transaction.
       guard attributes & Self.controlFlag == 0 else { continue }
       if count == 0 { show("\(offset)", as: display) }
@@ -167,6 +173,7 @@ struct KafkaReader {
         values.append(fields.zigzagBytes().map { Decoded(opaque: $0).text } ?? "null")
       }
     }
+    if !rest.rest.isEmpty { hasUnreadRecords = true }
     let list: String = values.joined(separator: ", ") + (count > values.count ? ", ..." : "")
     let number: String = count == 1 ? "1 record" : "\(count == 0 ? "no" : "\(count)") records"
     show(values.isEmpty ? "(\(number))" : "(\(number): \(list))")
