@@ -10,6 +10,8 @@ import json
 from pathlib import Path
 from typing import Any
 
+from ._folders import make_home
+
 MOST_KEPT = 5
 
 
@@ -60,7 +62,7 @@ class FailingSeeds:
         # The verdict stands even in a folder that cannot be written.
         with contextlib.suppress(OSError):
             if entries:
-                self.path.parent.mkdir(parents=True, exist_ok=True)
+                make_home(self.path.parent)
                 self.path.write_text(json.dumps(entries))
             else:
                 self.path.unlink()

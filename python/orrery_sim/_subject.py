@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from ._folders import make_home
 from ._options import Options
 from ._program import NoVerdict
 from ._seeds import FailingSeeds
@@ -72,7 +73,7 @@ class Subject:
 
     def prepare(self) -> Path:
         """Makes the folder in which Orrery runs."""
-        (self.folder / self.home).mkdir(parents=True, exist_ok=True)
+        make_home(self.folder / self.home)
         if not self.has_servers:
             options = dict(ALONE, folder=str(self.config.rootpath), programs={})
             system = {"protocol": "programs", "roles": {}, "options": options}

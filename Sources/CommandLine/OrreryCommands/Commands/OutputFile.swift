@@ -111,6 +111,7 @@ enum OutputFile {
   /// The folder comes first: only then does a path such as `/new/../input` show where it leads.
   private static func prepareFolder(of path: String, as role: String) throws(CommandFailure) {
     try withFolder(of: path) { _ in }
+    StateFolder.hideFromGit(ifItHolds: path)
     // A URL drops `..` from a relative path without following links, and that is where it writes.
     try FileClaims.claim(path, at: URL(fileURLWithPath: path).path, as: role)
   }
