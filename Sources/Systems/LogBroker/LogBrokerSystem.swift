@@ -29,9 +29,8 @@ extension System {
     brokers.defects = LogBrokerDefects(named: defects)
     brokers.consumers.plant(ConsumerDefects(named: defects))
     brokers.consumers.stallsEnd = LocalTime(nanoseconds: 0) + scenario.world.chaos
-    brokers.consumers.pollExtreme = scenario.drawn.first {
-      scenario.isIntensified && $0.hasPrefix("system.options.consumers.poll_")
-    }
+    brokers.consumers.pollExtreme = brokers.consumers.harshPollExtreme(
+      among: scenario.isIntensified ? scenario.drawn : [])
     let sink = scenario.cluster.nodes(of: ConsumerOptions.sinkRole).first
     try scenario.refuse(workload.complaint(about: group, sink: sink))
     let machine = LogCluster.Configuration(

@@ -35,7 +35,7 @@ struct SlowBatchTests {
     #expect(rules.caveats.waivers.contains { $0.rule == "group-settles" } == isExcused)
   }
 
-  @Test func `endless rebalances are a finding, unless an extreme value causes them`() throws {
+  @Test func `endless rebalances are a finding, unless a harsh extreme causes them`() throws {
     let text = """
       {
         orrery: 1, name: "test", summary: "A test.",
@@ -60,5 +60,9 @@ struct SlowBatchTests {
     let outcome = try System.logBroker.experiment(for: drawn).run(seed: 1).outcome
     #expect(outcome.finding == nil)
     #expect(outcome.properties.first { $0.name == "group-settles" }?.waiver != nil)
+    let mild = try written.changing([("system.options.consumers.poll_records", .integer(4))])
+      .changing([("system.options.consumers.work", .text("30ms"))])
+    let unexcused = try System.logBroker.experiment(for: mild).run(seed: 1).outcome
+    #expect(unexcused.finding?.property == "group-settles")
   }
 }

@@ -38,11 +38,12 @@ extension ConsumerOptions {
     .duration("heartbeat", \.group.heartbeat, atLeast: .milliseconds(1))
       .extremes(.duration(.milliseconds(5)), .duration(.milliseconds(30))),
     .duration("poll_interval", \.group.pollInterval, atLeast: .milliseconds(1))
-      .extremes(.duration(.milliseconds(100)), .duration(.milliseconds(600))),
+      .extremes(.duration(harshPollInterval), .duration(.milliseconds(600))),
     .duration("first_delay", \.group.firstDelay),
     .duration("offsets_retention", \.group.offsetsRetention, atLeast: .milliseconds(1))
       .withoutExtremes(),
-    .integer("poll_records", \.pollRecords, in: 1...1_000).extremes(.integer(4), .integer(32)),
+    .integer("poll_records", \.pollRecords, in: 1...1_000).extremes(
+      .integer(4), .integer(harshPollRecords)),
     .duration("work", \.work),
     .duration("stall", \.stall),
     .integer("stalls_of_1000", \.stallsOf1000, in: 0...1_000),

@@ -46,7 +46,7 @@ struct ConsumerOptions: ValidatedConfiguration {
   var stallsOf1000: UInt64 = 0
   /// Until when records are hard: to be stuck is a fault, and those end.
   var stallsEnd = LocalTime(nanoseconds: .max)
-  /// The value of `poll_interval` or `poll_records` that the seed drew as an extreme, as a setting writes it.
+  /// The harsh extreme of `poll_interval` or `poll_records` that the seed drew, as a setting writes it.
   var pollExtreme: String?
   /// How long it waits for an answer before it asks again.
   var timeout = Nanoseconds.milliseconds(50)
@@ -55,7 +55,21 @@ struct ConsumerOptions: ValidatedConfiguration {
   /// Known bugs that are switched on.
   var defects: ConsumerDefects = []
 
+  /// The extremes of `poll_interval` and `poll_records` with which a batch is more likely to outlast the interval.
+  static let harshPollInterval: Nanoseconds = .milliseconds(100)
+  static let harshPollRecords: Int = 32
+
   init() {}
+
+  /// Returns the drawn setting that has given these options one of the harsh extremes, if any.
+  func harshPollExtreme(among drawn: [String]) -> String? {
+    let names: [String] =
+      (group.pollInterval == Self.harshPollInterval ? ["poll_interval"] : [])
+      + (pollRecords == Self.harshPollRecords ? ["poll_records"] : [])
+    return drawn.last { setting in
+      names.contains { setting.hasPrefix("system.options.consumers.\($0)=") }
+    }
+  }
 
   /// A session ends unless a few signs of life get through, and a rebalance waits for any member that still works.
   var complaint: ConfigurationComplaint? {
