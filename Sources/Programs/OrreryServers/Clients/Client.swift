@@ -31,6 +31,11 @@ protocol Client: AnyObject {
   /// Returns when the node has to run again for the client's sake.
   func follow(_ step: ProgramStep, at now: Int64) -> Int64?
 
+  /// Called before a fault signals or kills some of its processes.
+  func faultWillStrike()
+  /// Called before Orrery kills what is left of its program, for a fault or otherwise.
+  func programWillStop()
+
   // `ServerMachine` calls these, from time zero on.
 
   /// Sets its timers, at time zero and after each power loss.
@@ -44,6 +49,10 @@ protocol Client: AnyObject {
 
 extension Client {
   var hasStandIn: Bool { false }
+
+  func faultWillStrike() {}
+
+  func programWillStop() {}
 
   func follow(_ step: ProgramStep, at now: Int64) -> Int64? { nil }
 }

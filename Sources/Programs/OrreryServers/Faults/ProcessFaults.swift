@@ -150,6 +150,7 @@ final class ProcessFaults {
       shutdown.span = (
         shutdown.span?.start ?? now, min(shutdown.span?.deadline ?? .max, now + grace)
       )
+      node.client?.faultWillStrike()
       node.host.send(node.stopSignal)
       node.tell("gets \(node.stopSignal.rawValue)", counting: .gracefulStops)
     }
@@ -179,6 +180,7 @@ final class ProcessFaults {
       guard case .killProcess(let text, let pick) = order.fault,
         let victim = node.host.processes.victim(matching: text, pick: pick)
       else { continue }
+      node.client?.faultWillStrike()
       node.host.kill(victim)
       let name: String =
         "\(victim.isMain ? "main " : "")process \(victim.identifier) "

@@ -177,6 +177,7 @@ final class HostedNode {
 
   /// Kills its program, which is not to blame for a line that this cuts off.
   func stop(as state: State) {
+    client?.programWillStop()
     host.perform(.killProgram)
     restartAttempts = RestartAttempts()
     faults.forgetProgram()

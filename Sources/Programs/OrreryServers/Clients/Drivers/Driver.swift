@@ -140,6 +140,10 @@ final class Driver: Client {
     if let number = standIn.command { node.host.kill(command: number) }
   }
 
+  func faultWillStrike() { watch.judgeIfStuck(processes, of: worker) }
+
+  func programWillStop() { watch.judgeBeforeEnd(of: processes, of: worker) }
+
   func excuse(for end: ProgramFailure) -> ProcessFaults.Excuse { .recentFault }
 
   func judge(_ exit: ProgramExit) {
@@ -284,6 +288,7 @@ final class Driver: Client {
     effects.note("the driver of \(node.id) times out, and starts again")
     worker.lastError = "a timeout"
     pool.progress.kills += 1
+    for process in processes { process.isJudged = true }
     node.stop(as: .due(at: 0))
   }
 }

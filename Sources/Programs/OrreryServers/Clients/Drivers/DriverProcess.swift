@@ -14,6 +14,8 @@ final class DriverProcess {
   var askedAt: LocalTime = LocalTime(nanoseconds: 0)
   /// Nil unless that request is overdue.
   var lateness: Lateness?
+  /// Whether its failure to answer has been judged or excused, so that its end hides nothing.
+  var isJudged: Bool = false
   /// The body of its reply in the last step, unless that was to `init`.
   var reply: JSON?
 
@@ -27,5 +29,6 @@ final class DriverProcess {
   func becomeIdle() {
     request = nil
     lateness = nil
+    isJudged = false
   }
 }

@@ -26,6 +26,30 @@ final class HangWatch {
     for line in lines { output.add(line) }
   }
 
+  /// Blames the overdue processes that nothing can wake, before a fault destroys that evidence.
+  ///
+  /// Such a process waits for no server and no timer, so no fault excuses it.
+  func judgeIfStuck(_ processes: [DriverProcess], of worker: Worker) {
+    guard suspect == nil, !worker.isExcused, !pool.cluster.isBooting else { return }
+    for process in processes where process.lateness != nil && !process.isJudged {
+      guard node.host.isStuck(.tree(command: process.command)) else { continue }
+      // One finding stands for all copies of the driver.
+      for other in processes { other.isJudged = true }
+      ServiceJudge.judge(stuck: process, on: node, in: pool.cluster)
+    }
+  }
+
+  /// Judges the overdue processes of a program that is about to end.
+  ///
+  /// One that may still be waiting for a server or a timer is not to blame, so the summary only names its node.
+  func judgeBeforeEnd(of processes: [DriverProcess], of worker: Worker) {
+    judgeIfStuck(processes, of: worker)
+    if !worker.isExcused, processes.contains(where: { $0.lateness != nil && !$0.isJudged }) {
+      node.waive("had an overdue driver when a fault ended it, which can hide a hang")
+    }
+    for process in processes { process.isJudged = true }
+  }
+
   /// Polled after the quiet phase; true once the process has been judged, and may be killed.
   func advance(for process: DriverProcess, of worker: Worker, with effects: inout Effects<Frame>)
     -> Bool

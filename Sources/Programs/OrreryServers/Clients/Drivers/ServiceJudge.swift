@@ -25,6 +25,8 @@ struct ServiceJudge {
 
   /// Fewer errors of one kind of operation may be chance.
   private static let fewestRefusals: Int = 10
+  /// The kind of finding for a driver that became overdue during the faults, and has never answered.
+  private static let hangInFaults: String = "hung during the faults"
 
   let pool: DriverPool
   /// The client that ends the run, and the time on its clock.
@@ -71,7 +73,7 @@ struct ServiceJudge {
   /// Judges a process of the caller that has been overdue since the faults; the run goes on for its final reads.
   func judge(hangOf process: DriverProcess, waitingAs survey: ProgramSurvey, until limit: String) {
     pool.cluster.judgeLateServer(until: options.deadlineWords)
-    let detail: String = words(forHangOf: process, waitingAs: survey, until: limit)
+    let detail: String = Self.words(forHangOf: process, waitingAs: survey, until: limit)
     let awaitsFile: Bool = survey.waits.contains { $0.hasPrefix("flock") || $0.hasPrefix("fcntl") }
     let rivalry: String? =
       awaitsFile && process.command != nil
@@ -82,8 +84,20 @@ struct ServiceJudge {
     }
     capture(hangOf: process, on: caller.node)
     verdicts.alsoFail(
-      .servesAgain, with: Symptom(hang: "hung during the faults", detail: detail), at: caller.node,
+      .servesAgain, with: Symptom(hang: Self.hangInFaults, detail: detail), at: caller.node,
       quoting: caller.node.log.ending)
+  }
+
+  /// Blames an overdue process that nothing can wake, when a fault is about to strike it; the run goes on.
+  static func judge(stuck process: DriverProcess, on node: HostedNode, in cluster: Cluster) {
+    let survey: ProgramSurvey = node.host.survey(of: .tree(command: process.command))
+    let detail: String = words(
+      forHangOf: process, waitingAs: survey,
+      until: "when a fault struck it, and nothing could wake it")
+    node.host.capture?.hangs.append((node.id.denseIndex, process.askedAt.nanoseconds))
+    cluster.verdicts.alsoFail(
+      .servesAgain, with: Symptom(hang: hangInFaults, detail: detail), at: node,
+      quoting: node.log.ending)
   }
 
   private func hang() -> Lapse? {
@@ -96,7 +110,7 @@ struct ServiceJudge {
     progress.kills += hung.count
     capture(hangOf: process, on: client.node)
     let survey: ProgramSurvey = client.node.host.survey(of: .tree(command: process.command))
-    let detail: String = words(
+    let detail: String = Self.words(
       forHangOf: process, waitingAs: survey, until: options.deadlineWords)
     return Lapse(
       client: client, kind: "hung after the heal", detail: detail + serverWords(for: client),
@@ -108,7 +122,7 @@ struct ServiceJudge {
     capture.hangs.append((node.id.denseIndex, capture.stamp().time - (now - process.askedAt).count))
   }
 
-  private func words(
+  private static func words(
     forHangOf process: DriverProcess, waitingAs survey: ProgramSurvey, until limit: String
   ) -> String {
     let peers: [String] = Array(survey.peers.filter { !survey.words.has($0) }.prefix(8))

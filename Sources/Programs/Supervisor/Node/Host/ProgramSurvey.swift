@@ -48,6 +48,23 @@ extension ServerHost {
     return ProgramSurvey()
   }
 
+  /// Whether some processes wait on futexes that none of their own timers, threads or children can wake.
+  package func isStuck(_ scope: ProcessScope) -> Bool {
+    #if os(Linux)
+    guard let table = (self as? Host)?.program?.kernel.table else { return false }
+    let threads: [TracedThread] = table.threads.filter {
+      scope.covers(command: $0.process.traits.command)
+    }
+    return threads.contains { $0.endlessWaiter != nil }
+      && threads.allSatisfy { thread in
+        (thread.endlessWaiter != nil || thread.awaitsChild) && !thread.isRunnable
+          && thread.preemption.deadline == nil && thread.process.timers.deadline == .never
+      }
+    #else
+    return false
+    #endif
+  }
+
   /// Sends each process the signal at which its runtime logs a traceback, and returns whether any has such a signal.
   ///
   /// A process may die of it.

@@ -116,6 +116,8 @@ package struct TapedHost {
     call(scope) { $0.survey(of: scope) }
   }
 
+  package func isStuck(_ scope: ProcessScope) -> Bool { call(scope) { $0.isStuck(scope) } }
+
   @discardableResult package func askForTracebacks(of scope: ProcessScope = .all) -> Bool {
     call(scope) { $0.askForTracebacks(of: scope) }
   }
