@@ -48,14 +48,14 @@ enum CompletionScript {
     return fixed + optionNames(verb.visibleOptions) + optionNames(GlobalOptions.specifications)
   }
 
-  /// The words that may follow an option whose value is one of a few.
+  /// The words that may follow an option whose value is one of a few, also in its hidden, older spelling.
   private static func choices(of verbs: [CommandSpecification]) -> [String] {
     let global = GlobalOptions.specifications.compactMap { option in
       option.kind.map { branch("*--\(option.name)", words: $0.choices) }
     }
     return global
       + verbs.flatMap { verb in
-        verb.visibleOptions.compactMap { option in
+        verb.options.compactMap { option in
           option.kind.map { branch("\(verb.name)--\(option.name)", words: $0.choices) }
         }
       }
