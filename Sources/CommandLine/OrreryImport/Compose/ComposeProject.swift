@@ -30,8 +30,6 @@ struct ComposeProject {
   ///
   /// That JSON has no references left, so `concealing` has to recognise the values themselves.
   private var known: [(name: String, text: String)] = []
-  /// Whether the services come from a GitHub workflow and not from a Compose file.
-  var isOfWorkflow: Bool = false
 
   init(resolved: JSON5Value, written: JSON5Value, folder: String, variableFiles: [String]) {
     self.resolved = resolved

@@ -81,7 +81,7 @@ extension ServicesImport {
       throw caller.failure(
         "\(service.name) needs the image \(service.image), which is not on this machine",
         "run docker pull \(service.image)",
-        others.isEmpty || service.project.isOfWorkflow
+        others.isEmpty
           ? "" : "or choose services, as in --with FILE:\(others.joined(separator: ","))")
     }
     if let settings {

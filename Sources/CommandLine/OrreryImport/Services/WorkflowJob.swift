@@ -5,6 +5,7 @@ import Text
 /// A job of a GitHub workflow, with one combination of its matrix.
 struct WorkflowJob {
   typealias Variable = ServicesImport.Variable
+  private typealias Job = (key: String, value: YAMLNode)
 
   /// The value that both a service and the tests get in place of a GitHub secret that the service uses.
   private static let placeholder: String = "placeholder"
@@ -13,41 +14,72 @@ struct WorkflowJob {
   private let root: YAMLNode
   private let job: YAMLNode
   private let name: String
+  /// The services that the user has chosen; if none, all are started.
+  private let chosenServices: [String]
   /// The values of expressions such as `matrix.version`; if a name occurs twice, the first entry counts.
   private var known: [Variable] = []
 
-  /// Finds the job with services in a workflow; each of `choices` is a job's name, or `KEY=VALUE` for its matrix.
+  /// Finds the job with services in a workflow.
+  ///
+  /// Each of `choices` is the name of a job or of a service, or `KEY=VALUE` for the job's matrix.
   init(in root: YAMLNode, at path: String, choosing choices: [String], for caller: ImportCaller)
     throws(CommandFailure)
   {
-    let jobs: [(key: String, value: YAMLNode)] = (root["jobs"]?.members ?? []).filter {
+    let jobs: [Job] = (root["jobs"]?.members ?? []).filter {
       $0.value["services"]?.members.isEmpty == false
     }
-    let names: [String] = jobs.map(\.key)
-    let ofTests: [String] = names.filter { $0.contains("test") || names.count == 1 }
-    let likely: [String] = ofTests.count == 1 ? ofTests : names.filter(["test", "tests"].contains)
-    guard let example = names.first else {
-      throw caller.failure(
-        "no job of \(path) has services", "name the servers instead, as in --with postgres,redis")
+    var names: [String] = choices.filter { !$0.contains("=") }
+    let named: String? = names.firstIndex(where: jobs.map(\.key).contains).map {
+      names.remove(at: $0)
     }
-    let chosen: String? = choices.first { !$0.contains("=") } ?? likely.first
-    guard let found = jobs.first(where: { $0.key == chosen }) else {
-      throw caller.failure(
-        chosen.map { "\(path) has no job \"\($0)\" with services" }
-          ?? "several jobs of \(path) have services",
-        "choose one of \(names.joined(separator: ", "))", "as in --with \(path):\(example)")
-    }
+    let found: Job = try Self.job(named: named, having: names, among: jobs, at: path, for: caller)
     self.caller = caller
-    (self.root, job, name) = (root, found.value, found.key)
+    (self.root, job, name, chosenServices) = (root, found.value, found.key, names)
     try chooseCombination(with: choices.filter { $0.contains("=") })
     for (service, keys) in job["services"]?.members ?? [] { addFacts(of: keys, named: service) }
     known.append(("github.workspace", FileManager.default.currentDirectoryPath))
     for (key, value) in (root["env"]?.members ?? []) + (job["env"]?.members ?? []) {
       if let text = expanding(value.text ?? "") { known.insert(("env." + key, text), at: 0) }
     }
-    if names.count > 1, choices.isEmpty {
+    if jobs.count > 1, named == nil {
       caller.note("using the job \(name); --with FILE:JOB chooses another")
     }
+  }
+
+  /// Returns the job with a name, or else the likeliest one for tests, among those that have all the chosen services.
+  private static func job(
+    named name: String?, having services: [String], among jobs: [Job], at path: String,
+    for caller: ImportCaller
+  ) throws(CommandFailure) -> Job {
+    guard !jobs.isEmpty else {
+      throw caller.failure(
+        "no job of \(path) has services", "name the servers instead, as in --with postgres,redis")
+    }
+    let servicesOf = { (job: Job) -> [String] in (job.value["services"]?.members ?? []).map(\.key) }
+    let allowed: [Job] = jobs.filter { $0.key == name ?? $0.key }
+    let fitting: [Job] = allowed.filter { services.allSatisfy(servicesOf($0).contains) }
+    guard let example = fitting.first else {
+      let unknown: String? = services.first { !allowed.flatMap(servicesOf).contains($0) }
+      let offers: [String] = allowed.map {
+        "\($0.key) has \(servicesOf($0).joined(separator: ", "))"
+      }
+      let lack: String =
+        name.map { "the job \($0) has no service" }
+        ?? "\(path) has no job with services, and no service,"
+      throw caller.failure(
+        unknown.map { "\(lack) named \"\($0)\"" } ?? "no job of \(path) has all of these services",
+        offers.joined(separator: "; "))
+    }
+    let ofTests: [Job] = fitting.filter { $0.key.contains("test") || fitting.count == 1 }
+    let likely: [Job] =
+      ofTests.count == 1 ? ofTests : fitting.filter { ["test", "tests"].contains($0.key) }
+    guard let found = likely.first else {
+      throw caller.failure(
+        "several jobs of \(path) have services",
+        "choose one of \(fitting.map(\.key).joined(separator: ", "))",
+        "as in --with \(path):" + ([example.key] + services).joined(separator: ","))
+    }
+    return found
   }
 
   /// Picks one combination of the matrix: the user's choices, the first value of each other key, and what `include`
@@ -109,17 +141,20 @@ struct WorkflowJob {
     return isKnown ? result : nil
   }
 
-  /// Returns the variables for a test command: those of the steps that run the same program, then the job's, then the
-  /// workflow's.
+  /// Returns the variables for a test command: those of the steps that run it, then the job's, then the workflow's.
+  ///
+  /// Notes name the variables that the tests do not get.
   func environment(of command: [String]) -> [Variable] {
-    let steps: [YAMLNode] = (job["steps"]?.items ?? []).filter { step in
-      let line: String = step["run"]?.text ?? ""
-      return (expanding(line) ?? line).split(whereSeparator: \.isWhitespace).contains {
-        String($0).fileName == command[0].fileName
-      }
+    let steps: [WorkflowStep] = (job["steps"]?.items ?? []).map { step in
+      let script: String = step["run"]?.text ?? ""
+      return WorkflowStep(
+        variables: step["env"]?.members ?? [], script: expanding(script) ?? script)
     }
+    let places: [Int] = WorkflowStep.places(running: command, among: steps)
+    let outer: [YAMLNode?] = [job, root, job["container"]]
     var (found, unknown): ([Variable], [String]) = ([], [])
-    for (name, value) in (steps + [job, root]).flatMap({ $0["env"]?.members ?? [] })
+    for (name, value) in places.flatMap({ steps[$0].variables })
+      + outer.flatMap({ $0?["env"]?.members ?? [] })
     where !unknown.contains(name) && !found.contains(where: { $0.name == name }) {
       guard let text = expanding(value.text ?? "") else {
         unknown.append(name)
@@ -127,17 +162,33 @@ struct WorkflowJob {
       }
       found.append((name, text))
     }
-    if !unknown.isEmpty {
-      caller.note(
-        "left to your shell, since only GitHub knows them: " + unknown.joined(separator: ", "))
-    }
+    let ofOthers: [String] = steps.flatMap(\.variables).filter { name, value in
+      !unknown.contains(name) && !found.contains { $0 == (name, expanding(value.text ?? "")) }
+    }.map(\.key)
+    note("left to your shell, since only GitHub knows them", naming: unknown)
+    noteOmission("they belong to other steps than that of your command", of: ofOthers)
+    noteOmission("a step writes them to $GITHUB_ENV", of: steps.flatMap(\.exportedNames))
+    noteOmission(
+      "a file may not set them", of: found.map(\.name).filter { !ServicesImport.isSettable($0) })
     return found
   }
 
-  /// Returns the job's services as a Compose project.
+  private func noteOmission(_ reason: String, of names: [String]) {
+    note(
+      "left out, since \(reason)", naming: names,
+      advice: "; to set one, put env NAME=value before your command")
+  }
+
+  private func note(_ text: String, naming names: [String], advice: String = "") {
+    guard !names.isEmpty else { return }
+    caller.note("\(text): \(Set(names).sorted().joined(separator: ", "))\(advice)")
+  }
+
+  /// Returns the chosen services as a Compose project.
   func project() throws(CommandFailure) -> ComposeProject {
     var services: JSON5Value = .object(of: [])
-    for (name, node) in job["services"]?.members ?? [] {
+    for (name, node) in job["services"]?.members ?? []
+    where chosenServices.isEmpty || chosenServices.contains(name) {
       guard let imageNode = node.text == nil ? node["image"] : node else {
         throw CommandFailure(badInput: node.value.renamed(name).failure("needs an image").render())
       }
@@ -156,10 +207,8 @@ struct WorkflowJob {
     let documents: ComposeProject.Documents = try ComposeReader(
       folder: folder, variableFiles: [], caller: caller
     ).documents(of: .object(of: [("services", services)]))
-    var project: ComposeProject = ComposeProject(
+    return ComposeProject(
       resolved: documents.resolved, written: documents.written, folder: folder, variableFiles: [])
-    project.isOfWorkflow = true
-    return project
   }
 
   /// Converts a YAML value to JSON with its expressions replaced and its dollar signs escaped for Compose.

@@ -30,7 +30,9 @@ struct CertificateError {
       isCertain ? "is expired or not yet valid" : "is invalid, perhaps by its dates"
     let date: String = options.date.hasTimeOfDay ? "\(options.date.time)" : options.date.time.day
     let expires: Bool = options.programs.contains { $0.service?.expiry != nil }
+    let isOfWorkspace: Bool = options.programs.last?.layout.workspace != nil
     return "\(node) reported a certificate that \(reason): the nodes' date is \(date), "
-      + "which system.options.date sets" + (expires ? ", and a mock has certificate_expires" : "")
+      + "which system.options.date sets" + (isOfWorkspace ? ", or --date of orrery test" : "")
+      + (expires ? ", and a mock has certificate_expires" : "")
   }
 }

@@ -141,7 +141,8 @@ struct CampaignRunner {
     return review
   }
 
-  private static func campaignToResume(
+  /// Returns the recorded campaign that `--resume` goes on with; nil if there is none.
+  static func campaignToResume(
     _ options: CampaignOptions
   ) throws(CommandFailure) -> RecordedCampaign? {
     guard options.resumes, let path = options.resultsPath, ScenarioFile.isFile(path),

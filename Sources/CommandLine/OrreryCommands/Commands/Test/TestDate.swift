@@ -8,14 +8,23 @@ enum TestDate {
   /// The folders that change without a change of the project.
   private static let ignoredFolders: [String] = [".git", ".orrery"]
 
-  /// Returns the value of `--date`; nil without that option.
+  /// Returns the value of `--date`, or else the date of a campaign that is resumed; nil without either.
   static func given(in context: CommandContext) throws(CommandFailure) -> String? {
-    guard let text = context.arguments[.date] else { return nil }
+    guard let text = context.arguments[.date] else { return try resumed(in: context) }
     guard CalendarTime(text) == nil else { return text }
     let years: ClosedRange<Int> = CalendarTime.years
     throw CommandFailure(
       "\(Program.name) test: --date needs a day or a time in the years \(years.lowerBound) to "
         + "\(years.upperBound)\n  such as 2027-03-28 or 2027-03-28T01:59:30+01:00\n", code: .usage)
+  }
+
+  /// A campaign's own results are a new file, which would move the date of its second day.
+  private static func resumed(in context: CommandContext) throws(CommandFailure) -> String? {
+    guard context.arguments.isGiven(.resume) else { return nil }
+    let options: CampaignOptions = try CampaignOptions(of: .named([]), readingFrom: context)
+    let recorded: [String] =
+      try CampaignRunner.campaignToResume(options)?.header.test?.options ?? []
+    return zip(recorded, recorded.dropFirst()).first { $0.0 == "--date" }?.1
   }
 
   /// Returns the day in UTC after the newest file in the current folder, but none before the usual date.
