@@ -41,6 +41,11 @@ import Text
       "\"[a.b]\": 1\r\nurl: http://h:1\r\n---\r\nc:\r\n- 1\r\n- 2",
       ["[a.b]=1", "url=http://h:1", "c=1,2"]
     ),
+    (#"a: "Caf\u00e9 \x41 \U0001F600 \ud83d\ude00""#, ["a=Café A 😀 😀"]),
+    (#"a: "<\0\a\b\t\n\v\f\r\e>""#, ["a=<\0\u{7}\u{8}\t\n\u{B}\u{C}\r\u{1B}>"]),
+    (#"a: "<\ \"\/\\\N\_\L\P>""#, ["a=< \"/\\\u{85}\u{A0}\u{2028}\u{2029}>"]),
+    ("a: \"p\\\n  q\\ \n  r\n\n  s\"\nb: 'x\\n'", ["a=pq  r\ns", "b=x\\n"]),
+    (#""\x61": 1"# + "\n'b''c': 2", ["a=1", "b'c=2"]),
     ("{% if x %}\na: {{ b }}\n{% endif %}\nc:1\nd=2", ["a={{ b }}", "c=1", "d=2"]),
   ])
   func `YAML is read in all its styles`(text: String, read: [String]) throws {
@@ -50,6 +55,8 @@ import Text
   @Test(arguments: [
     ("a: 1\nb: 'open\nc: 2", "f.yml:2:"), ("a: [1, 2\nb: 3", "bracket is not closed"),
     ("a:\n  b:\n\tc: 1", "tabs and spaces"),
+    (#"a: "C:\dir""#, "no such escape"), (#"a: "\u12""#, "no such escape"),
+    (#"a: "\ud83d""#, "no such escape"),
     ("a: " + String(repeating: "[", count: 10_000), "nested too deeply"),
     (
       (1...30).reduce("a0: &a0 x\n") { $0 + "a\($1): &a\($1) [*a\($1 - 1), *a\($1 - 1)]\n" },

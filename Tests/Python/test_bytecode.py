@@ -92,3 +92,45 @@ def test_an_image_without_bytecode_uses_its_own_interpreter(lab):
     assert "value 7" in cold[1] and len(kept) > 2
     warm = run(lab, [PYTHON, "-S", "/app/main.py"], image="../images", entrypoint=[])
     assert warm[0] == cold[0] and cold[1].endswith(warm[1]) and entries(lab) == kept
+
+
+LOADER = """import importlib.machinery, importlib.util
+class Loader(importlib.machinery.SourceFileLoader):
+    def %s
+loader = Loader("library", "package/library.py")
+library = importlib.util.module_from_spec(importlib.util.spec_from_loader("library", loader))
+loader.exec_module(library)
+print("value", library.VALUE)
+"""
+COMPILES = 'source_to_code(self, data, path): return super().source_to_code(data.replace(b"1", b"5"), path)'
+READS = 'get_data(self, path): return super().get_data(path).replace(b"VALUE = 1", b"VALUE = 5")'
+
+
+@pytest.mark.parametrize("method, start", [
+    (COMPILES, ["hook.py"]), (COMPILES, ["-c", "import hook"]), (COMPILES, ["-c", LOADER % COMPILES]),
+    (READS, ["hook.py"])], ids=["script", "module", "command", "get_data"])
+def test_a_loader_compiles_in_its_own_way(lab, method, start):
+    project(lab)
+    lab.write("p/hook.py", LOADER % method)
+    assert "value 5" in run(lab, [PYTHON, "-S", *start], workspace=".")[1]
+
+
+def test_the_compiler_warns_unless_an_installed_module_has_bytecode(lab):
+    for folder in ["own", "site-packages"]:
+        lab.write(f"p/{folder}/noisy.py", "assert (1 == 3, 'text')\n")
+    subprocess.run([PYTHON, "-W", "ignore", "-m", "compileall", "-q", lab.folder / "p"], check=True)
+    command = [PYTHON, "-S", "-W", "error", "-c", "import noisy"]
+    assert "always true" in run(lab, command, 1, workspace=".", env={"PYTHONPATH": "own"})[1]
+    run(lab, command, workspace=".", env={"PYTHONPATH": "site-packages"})
+
+
+@pytest.mark.slow
+def test_pytest_sees_warnings_and_passed_assertions(lab):
+    lab.write("p/pytest.ini", "[pytest]\nfilterwarnings = error\n")
+    lab.write("p/test_a.py", "def test_a():\n    assert (1 == 3, 'text')\n")
+    command, keys = [PYTHON, "-m", "pytest", "-s"], {"workspace": ".", "env": {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}}
+    assert "always true" in run(lab, command, 1, **keys)[1]
+    lab.write("p/pytest.ini", "[pytest]\nenable_assertion_pass_hook = true\n")
+    lab.write("p/conftest.py", "def pytest_assertion_pass(orig):\n    print('heard of', orig)\n")
+    lab.write("p/test_a.py", "def test_a():\n    assert 1 < 3\n")
+    assert "heard of 1 < 3" in run(lab, command, **keys)[1]

@@ -1,5 +1,6 @@
 """A finding names what the sandbox has denied, and nothing that a runtime only probes."""
 import json
+import os
 import subprocess
 
 import pytest
@@ -113,3 +114,39 @@ time.sleep(99)""")
     run(lab, ["/bin/sleep", "7"], 0, {"setup": setup, "command": command, "user": "root"}, 6, {"names": names})
     left = [line.split()[-1] for line in kept(lab, "n1.log").splitlines() if " left " in line]
     assert len(left) == 6 and min(left) == "1" * 6 + "0" * 12 and not any("01" in state for state in left), left
+
+
+@pytest.mark.parametrize("place", ["/scenario", "{folder}"])
+def test_a_named_pipe_of_the_machine_is_out_of_reach(lab, place):
+    pipe = lab.folder / "pipe"
+    os.mkfifo(pipe)
+    ours = os.open(pipe, os.O_RDWR | os.O_NONBLOCK)
+    os.write(ours, b"ours")
+    text = run(lab, python(lab, """
+import sys
+attempt(lambda: os.read(os.open(sys.argv[1], os.O_RDONLY | os.O_NONBLOCK), 2))
+attempt(lambda: os.write(os.open(sys.argv[1], os.O_WRONLY), b"theirs"))
+os.close(os.open(sys.argv[1], os.O_PATH))
+os.mkfifo("/tmp/own"); own = os.open("/tmp/own", os.O_RDWR); os.write(own, b"7")
+os._exit(int(os.read(own, 1)))""") + [place.format(folder=lab.folder) + "/pipe"], 1)
+    assert "code 7" in text and os.read(ours, 99) == b"ours", text
+    assert place != "/scenario" or "opening your named pipe /scenario/pipe" in text, text
+    os.close(ours)
+
+
+def test_the_cgroup_and_the_capabilities_look_as_on_linux(lab):
+    run(lab, python(lab, """
+def kind(path):
+    status = ctypes.create_string_buffer(256)
+    assert libc.statfs(path, status) == 0
+    return struct.unpack_from("q", status)[0]
+assert [kind(b"/sys/fs/cgroup"), kind(b"/sys/fs/cgroup/cpu.max"), kind(b"/sys/fs")] == [0x63677270] * 2 + [0x62656572]
+def sets():
+    return [int(line.split()[1], 16) for line in open("/proc/self/status") if line.startswith(("CapPrm", "CapEff"))]
+every = (1 << 41) - 1
+assert sets() == [every, every]
+os.seteuid(5); assert sets() == [every, 0]
+os.seteuid(0); assert sets() == [every, every]
+assert libc.capset(struct.pack("Ii", 0x20080522, 0), struct.pack("6I", 0x80, 0xc0, 0, 0, 0, 0)) == 0
+assert sets() == [0xc0, 0x80]
+os.setuid(5); assert sets() == [0, 0]"""), 0, user="root")

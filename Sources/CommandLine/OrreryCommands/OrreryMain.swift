@@ -93,6 +93,7 @@ public enum OrreryMain {
         try withRuns(arguments, in: product), options: options, product: product)
       StandardOutput.allowStyles(of: context.palette)
       if arguments.command.isForPeople { try context.requirePeople(for: arguments.command.name) }
+      try BuildStamp.refuseStaleBuilds(in: context)
       return try command(context)
     } catch {
       StandardError.write(error.text)

@@ -54,7 +54,7 @@ package struct ComposeVariables: Hashable, Sendable {
     guard MachinePath.isFile(path), let data = FileManager.default.contents(atPath: path) else {
       return nil
     }
-    var rest: Substring = String(decoding: data, as: UTF8.self).trimmingPrefix("\u{feff}")
+    var rest: Substring = TextEncoding.text(of: Array(data))[...]
     var pairs: [(name: String, text: String)] = []
     while !rest.isEmpty {
       rest = rest.drop(while: \.isWhitespace).trimmingPrefix("export ")

@@ -50,9 +50,9 @@ package enum SecretValues {
     let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
     return ([path] + names.map { "\(path)/\($0)" }).flatMap { (file: String) -> [String] in
       guard MachinePath.isFile(file), let data = FileManager.default.contents(atPath: file),
-        !data.contains(0)
+        case let text = TextEncoding.text(of: Array(data.prefix(mostBytes))), !text.utf8.contains(0)
       else { return [] }
-      return of(text: String(decoding: data.prefix(mostBytes), as: UTF8.self))
+      return of(text: text)
     }
   }
 

@@ -38,14 +38,12 @@ extension YAMLParser {
     rest = rest.dropFirst()
     while row < lines.count {
       guard let next = rest.popFirst() else {
-        nextLine()
-        text += rest.isEmpty ? "\n" : " "
+        let breaks: String = emptyLinesAhead()
+        text += breaks.isEmpty ? " " : breaks
         continue
       }
       if next == "\\", quote == "\"" {
-        let escaped: Character? = rest.popFirst()
-        if let escaped { text.append(escaped == "n" ? "\n" : escaped == "t" ? "\t" : escaped) }
-        if escaped == nil { nextLine() }
+        text += try escape()
       } else if next != quote {
         text.append(next)
       } else if quote == "'", rest.first == quote {
@@ -55,6 +53,30 @@ extension YAMLParser {
       }
     }
     throw failure("this quote is not closed", at: start)
+  }
+
+  /// Moves to the next line with any text, and returns a line break for each empty line on the way.
+  private mutating func emptyLinesAhead() -> String {
+    var breaks: String = ""
+    nextLine()
+    while row < lines.count, rest.isEmpty {
+      breaks += "\n"
+      nextLine()
+    }
+    return breaks
+  }
+
+  /// Parses what follows a backslash in double quotes, and returns the text that it stands for.
+  private mutating func escape() throws(ScenarioError) -> String {
+    guard !rest.isEmpty else {
+      // `rest` lacks the blanks at the end of its line, of which the backslash may keep the first.
+      let blank: Character? = line.text[rest.endIndex...].first
+      return blank.map { String($0) } ?? emptyLinesAhead()
+    }
+    let place: ProductValue = line.value(rest.prefix(1), named: "", meaning: "")
+    if let scalar = YAMLEscape.take(from: &rest) { return String(scalar) }
+    throw failure(
+      "YAML has no such escape; for a backslash, write two, or use single quotes", at: place)
   }
 
   /// Parses an unquoted scalar within `[…]` or `{…}`; the braces of a placeholder such as `${NAME}` are part of it.

@@ -77,7 +77,8 @@ struct YAMLParser {
     guard let colon, !isQuoted || colon == tail.startIndex else { return nil }
     let written: Substring = isQuoted ? name : tail[..<colon].withoutBlanks
     guard first != "[" || written.last == "]" else { return nil }
-    return (String(written), rest[colon...].dropFirst().withoutBlanks)
+    let meaning: String? = isQuoted ? YAMLEscape.meaning(of: written, between: first) : nil
+    return (meaning ?? String(written), rest[colon...].dropFirst().withoutBlanks)
   }
 
   /// Parses the value that begins at the current position, or on a later line that is indented more than `parent`.

@@ -2,6 +2,7 @@
 
 The arguments are the end of the names of the .pyc files, and folders in which to find pytest. A request is a line with
 two sizes, a path and a source; an answer is a size in eight bytes and a .pyc without times, or nothing for an error.
+In place of the times, the ninth byte is 1 if the compilation has warned.
 """
 import marshal
 import posix
@@ -29,11 +30,24 @@ def compiled(path: str, source: bytes) -> bytes:
     return magic + bytes(12) + marshal.dumps(code)
 
 
+def checked(path: str, source: bytes) -> bytes:
+    """Compiles a module, and marks the result if there is a warning."""
+    # Importing `warnings` would change what marshal writes.
+    filters = sys.modules.get("warnings", sys.modules["_warnings"]).filters
+    filters[:] = [("error", None, Warning, None, 0)]
+    try:
+        return compiled(path, source)
+    except (SyntaxError, Warning):
+        filters[:] = [("ignore", None, Warning, None, 0)]
+    answer: bytes = compiled(path, source)
+    return answer[:8] + b"\1" + answer[9:]
+
+
 def serve() -> None:
     sizes = [int(word) for word in sys.stdin.buffer.readline().split()]
     path, source = (sys.stdin.buffer.read(size) for size in sizes)
     try:
-        answer: bytes = compiled(path.decode("utf-8", "surrogateescape"), source)
+        answer: bytes = checked(path.decode("utf-8", "surrogateescape"), source)
     except (SyntaxError, ValueError, RecursionError):
         answer = b""
     sys.stdout.buffer.write(len(answer).to_bytes(8, "little") + answer)

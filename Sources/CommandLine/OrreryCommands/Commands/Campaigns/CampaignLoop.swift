@@ -6,6 +6,9 @@ import Terminal
 
 /// Makes the runs of a campaign in worker processes, and keeps the tallies and the progress display up to date.
 struct CampaignLoop {
+  /// The reason that the progress display gives for a stop after an edit of the workspace.
+  private static let edited: String = "a file was edited"
+
   /// The results of all runs so far.
   private(set) var standing: CampaignStanding
   /// The runs that are to be repeated in another process, to check that they are deterministic.
@@ -50,7 +53,7 @@ struct CampaignLoop {
       (loop, outcome, run) in
       loop.add(outcome, of: run, verifiedBy: &reruns)
     }
-    results?.save(standing, isOver: !Interrupt.isRequested)
+    results?.save(standing, isOver: !Interrupt.isRequested && !servers.edits.hasFound)
   }
 
   /// Runs every scenario, each a test of the same cluster, from the same boots; returns a result for each test.
@@ -93,7 +96,7 @@ struct CampaignLoop {
     try campaign.run(
       isEnough: {
         progress.show(standing.result)
-        reason = extent.reasonToStop(standing.result)
+        reason = servers.edits.hasFound ? Self.edited : extent.reasonToStop(standing.result)
         // Workers that are about to be stopped must not compete with a rerun.
         guard reason == nil else { return true }
         for group in servers.check(&standing) { announce(group) }
@@ -101,12 +104,13 @@ struct CampaignLoop {
         return false
       },
       receive: { outcome, run in
+        guard !servers.edits.check() else { return }
         boots.add(run)
         for group in tally(&self, outcome, run) { announce(group) }
       })
     cost.end()
     for group in servers.check(&standing) { announce(group) }
-    progress.end(because: reason ?? "all of its runs are made")
+    progress.end(because: servers.edits.hasFound ? Self.edited : reason ?? "all of its runs are made")
     progress.suggestFollowing(boots.unfinished, among: files, hasResults: standing.result.runs > 0)
   }
 

@@ -31,6 +31,7 @@ struct CampaignRunner {
   ) throws(CommandFailure) -> FinishedCampaign {
     Interrupt.install()
     var runner: CampaignRunner = try CampaignRunner(options, in: context)
+    defer { runner.servers.edits.end() }
     if options.judgesTestsSeparately, runner.files.areTestsOfOneCluster {
       return try runner.judgeEachTest()
     }
@@ -50,6 +51,7 @@ struct CampaignRunner {
     files = try Self.openScenarios(of: options, in: context)
     header = CampaignHeader(files, extent: extent, options: options)
     try header.requireDistinctNames(at: context.verb)
+    servers.edits = try CampaignEdits(of: files, in: context)
   }
 
   /// Makes the usual campaign, which has one verdict for all of its scenarios.
@@ -68,8 +70,7 @@ struct CampaignRunner {
     var loop: CampaignLoop = makeLoop(resuming: earlier?.record?.standing)
     if goesOn { try loop.runInTurns(recordingIn: results, baseline: baseline) }
     // The check of determinism comes before the stories, which take whatever time is left.
-    let mismatch: CampaignRun? = try CampaignVerification(context: context)
-      .firstMismatch(in: loop.sample, of: files)
+    let mismatch: CampaignRun? = try firstMismatch(in: loop.sample)
     var review: CampaignReview = review(of: loop, after: preflight, baseline: baseline)
     review.coverage = coverage?.end()
     return FinishedCampaign(
@@ -85,8 +86,7 @@ struct CampaignRunner {
     announce()
     var loop: CampaignLoop = makeLoop(resuming: nil)
     let results: [CampaignResult] = try loop.runOnSharedBoots()
-    let mismatch: CampaignRun? = try CampaignVerification(context: context)
-      .firstMismatch(in: loop.sample, of: files)
+    let mismatch: CampaignRun? = try firstMismatch(in: loop.sample)
     let boots: BootTally = loop.boots
     let total: CampaignReview = review(
       of: loop.standing.result, about: Array(files.indices), lacking: boots.omissions, boots: boots)
@@ -96,6 +96,14 @@ struct CampaignRunner {
     return FinishedCampaign(
       options: options, context: context, began: began, header: header, files: files,
       servers: servers, review: total, mismatch: mismatch, testReviews: tests)
+  }
+
+  /// Repeats the sampled runs, and returns the first that differs, unless an edit of the workspace explains that.
+  private func firstMismatch(in sample: DeterminismSample) throws(CommandFailure) -> CampaignRun? {
+    guard !servers.edits.hasFound else { return nil }
+    let run: CampaignRun? = try CampaignVerification(context: context)
+      .firstMismatch(in: sample, of: files)
+    return run == nil || servers.edits.check() ? nil : run
   }
 
   private func makeLoop(resuming standing: CampaignStanding?) -> CampaignLoop {
@@ -115,6 +123,7 @@ struct CampaignRunner {
       files[$0].runsServers && !files[$0].scenario.preemptsServers
     }
     review.omissions = omissions + (Interrupt.isRequested ? ["the campaign was interrupted"] : [])
+    review.omissions += servers.edits.omissions
     return review
   }
 

@@ -13,6 +13,8 @@ final class ServerFindings {
   /// This many captured runs stay in memory, so that reruns can test their causes once the verdict is printed.
   private static let mostChecked: Int = 3
 
+  /// The campaign's watch for edits of the workspace, after which a rerun says nothing about an earlier run.
+  var edits: CampaignEdits = CampaignEdits()
   private let context: CommandContext
   private var reruns:
     [String: Result<(outcome: Outcome, stories: [String: Story]), CommandFailure>] = [:]
@@ -34,7 +36,10 @@ final class ServerFindings {
     where outcome.finding?.isFailedStart == false && outcome.events > 0 && !Interrupt.isRequested
       && standing.result.groups.contains(where: { $0.hasExample(outcome) })
     {
-      if let obstacle = obstacle(to: outcome, of: file) { standing.note(obstacle, to: outcome) }
+      guard !edits.hasFound, let obstacle = obstacle(to: outcome, of: file), !edits.check() else {
+        continue
+      }
+      standing.note(obstacle, to: outcome)
     }
     let news: [String] = unchecked.flatMap(\.news)
     return standing.result.groups.filter { news.contains($0.example.signature) }
@@ -71,7 +76,8 @@ final class ServerFindings {
   ///
   /// Of the findings in one run, reruns test only the first that is asked for.
   func story(of finding: Finding, in file: ScenarioFile) throws(CommandFailure) -> Story? {
-    guard let story = try rerun(of: finding.seed, in: file).stories[finding.signature] else {
+    guard !edits.hasFound, let story = try rerun(of: finding.seed, in: file).stories[finding.signature]
+    else {
       return nil
     }
     let name: String = RunReference(scenario: file.reference, seed: finding.seed).description

@@ -1,6 +1,8 @@
 import Exploration
+import Scenarios
 import Simulation
 import Terminal
+import Text
 
 /// What is special to a scenario of external programs.
 extension ScenarioFile {
@@ -9,6 +11,13 @@ extension ScenarioFile {
   var runsServers: Bool { folderOfServers != nil }
   /// Where the start scripts and drivers lie, if its nodes are real servers.
   var folderOfServers: String? { experiment.programs?.folder }
+  /// The path of the folder that `clients.workspace` names; nil without that key.
+  var workspace: String? {
+    guard let folder = folderOfServers,
+      let path = try? scenario.clients.values(of: "workspace").first?.string()
+    else { return nil }
+    return path.hasPrefix("/") ? path : "\(folder)/\(path)"
+  }
 
   /// Why none of its runs can be replayed, in paragraphs; nil unless its programs run in real time.
   var realTimeNotice: [String]? {

@@ -86,7 +86,7 @@ struct TestCampaign {
     return isOver ? "a minute is over; --runs or --for searches longer" : nil
   }
 
-  private var replayCommand: TestReplayCommand {
+  var replayCommand: TestReplayCommand {
     let options: [String] = [OptionName<String>.with, .faults].flatMap { option in
       context.arguments[option].map { ["--\(option.text)", $0] } ?? []
     }

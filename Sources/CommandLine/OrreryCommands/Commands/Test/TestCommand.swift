@@ -30,6 +30,7 @@ struct TestCommand {
     let base: JSON5Value = try servers()
     let runner: TestRunner = TestRunner(
       of: context.arguments.words, with: TestScenario.environment(of: base), in: context)
+    let began: Date = Date()
     let prepared: TestRunner.Prepared = try runner.prepare()
     // The build has made the newest files.
     let date: String =
@@ -40,9 +41,12 @@ struct TestCommand {
       scenario.addFaults(of: preset, lasting: try length(of: scenario))
     }
     let path: String = try scenario.write()
-    guard let seed = context.arguments[.replay] else {
-      return try TestCampaign(context, date: date, native: prepared.native).run(scenarioAt: path)
+    let campaign: TestCampaign = TestCampaign(context, date: date, native: prepared.native)
+    if prepared.isBuilt {
+      try BuildStamp.record(
+        forScenarioAt: path, builtSince: began, by: campaign.replayCommand, in: context)
     }
+    guard let seed = context.arguments[.replay] else { return try campaign.run(scenarioAt: path) }
     return try TestReplay(context).run(seed, ofScenarioAt: path)
   }
 

@@ -12,6 +12,8 @@ struct TestRunner {
     /// The command that each run executes.
     let simulated: [String]
     let native: NativeTestCommand
+    /// Whether the runs execute a build, which an edit of its sources makes stale.
+    let isBuilt: Bool
   }
 
   private let command: WrappedCommand
@@ -41,9 +43,11 @@ struct TestRunner {
         for: named, from: start + named.count - command.inner.count, behind: launchers,
         with: environment, in: context)
     }
+    let built: [String]? = try built()
     return Prepared(
-      simulated: wrappers + (try built() ?? named),
-      native: NativeTestCommand(words: wrappers + named, with: environment))
+      simulated: wrappers + (built ?? named),
+      native: NativeTestCommand(words: wrappers + named, with: environment),
+      isBuilt: built != nil && built != command.inner)
   }
 
   /// Builds the tests, and returns the command that only runs them; nil if Orrery cannot build for this command.

@@ -35,6 +35,7 @@ final class Location {
     self.call = call
     if let text {
       call.kernel.host?.inputs?.note(text, from: descriptor, follows: follows, in: call)
+      call.kernel.host?.sightings?.note(text, from: descriptor, follows: follows, in: call)
     }
   }
 

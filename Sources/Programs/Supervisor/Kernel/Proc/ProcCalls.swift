@@ -6,8 +6,8 @@ import OrreryPlatform
 struct ProcCalls: ServerCallHandler {
   /// The prefixes, after any dots and slashes, of the paths that can lead into `/proc` or `/sys`.
   private static let entrances: [String] = ["proc", "sys", "dev/fd", "etc/mtab"]
-  /// The file system types that `statfs` reports: `PROC_SUPER_MAGIC` and `SYSFS_MAGIC`.
-  private static let magic: (proc: Int, sys: Int) = (0x9fa0, 0x6265_6572)
+  /// The file system types that `statfs` reports: `PROC_SUPER_MAGIC`, `SYSFS_MAGIC` and `CGROUP2_SUPER_MAGIC`.
+  private static let magic: (proc: Int, sys: Int, cgroup: Int) = (0x9fa0, 0x6265_6572, 0x6367_7270)
 
   let call: CallContext
 
@@ -132,8 +132,9 @@ struct ProcCalls: ServerCallHandler {
   }
 
   static func fileSystem(of resolved: ProcWalk.ResolvedEntry) -> FileSystemStatus {
-    FileSystemStatus(
-      type: resolved.isOfProc ? magic.proc : magic.sys, blockSize: Machine.pageSize, blocks: 0,
+    let belowSys: Int = resolved.path.isPath(within: "/sys/fs/cgroup") ? magic.cgroup : magic.sys
+    return FileSystemStatus(
+      type: resolved.isOfProc ? magic.proc : belowSys, blockSize: Machine.pageSize, blocks: 0,
       freeBlocks: 0, availableBlocks: 0, files: 0, freeFiles: 0, fragmentSize: Machine.pageSize)
   }
 

@@ -11,6 +11,8 @@ extension TaskFiles {
     25...28, 31...34, 38...38, 40...41, 45...52,
   ]
   private static let signalSets: [String] = ["SigPnd", "ShdPnd", "SigBlk", "SigIgn", "SigCgt"]
+  /// The bit mask of the 41 capabilities that the simulated release of Linux has.
+  private static let everyCapability: UInt64 = (1 << 41) - 1
 
   private var state: String {
     thread.map { $0.isRunning ? "R (running)" : "S (sleeping)" } ?? "Z (zombie)"
@@ -61,8 +63,8 @@ extension TaskFiles {
       } ?? ""
     let (users, groups, others): ([uid_t], [gid_t], [gid_t]) = tree.identity(of: process)
     let row = { (numbers: [uid_t]) -> String in numbers.map { "\t\($0)" }.joined() }
-    let (none, all): (String, String) = ("0000000000000000", "000001ffffffffff")
-    let powers: String = users[1] == 0 ? all : none
+    let own: Credentials = process.credentials ?? tree.host.credentials
+    let bits = { (set: UInt64) -> String in String(hex: set & Self.everyCapability, width: 16) }
     let affinity: UInt64 = tree.machine.affinity(of: thread)
     let text: String = """
       \n\(mask)State:\t\(state)\nTgid:\t\(process.virtualIdentifier)\nNgid:\t0
@@ -71,8 +73,9 @@ extension TaskFiles {
       Groups:\t\(others.map { "\($0)" }.joined(separator: " ")) \nNStgid:\t\(process.virtualIdentifier)
       NSpid:\t\(identifier)\nNSpgid:\t\(process.group)\nNSsid:\t\(process.session)
       \(process.hasEnded ? "" : memory.status)Threads:\t\(max(1, threads.count))\nSigQ:\t0/4096
-      \(signals(in: file))CapInh:\t\(none)\nCapPrm:\t\(powers)\nCapEff:\t\(powers)\nCapBnd:\t\(all)
-      CapAmb:\t\(none)\nNoNewPrivs:\t1\nSeccomp:\t2\nCpus_allowed:\t\(tree.machine.bits(affinity))
+      \(signals(in: file))CapInh:\t\(bits(0))\nCapPrm:\t\(bits(own.permitted))
+      CapEff:\t\(bits(own.effective))\nCapBnd:\t\(bits(.max))\nCapAmb:\t\(bits(0))
+      NoNewPrivs:\t1\nSeccomp:\t2\nCpus_allowed:\t\(tree.machine.bits(affinity))
       Cpus_allowed_list:\t\(Machine.list(affinity))\nMems_allowed:\t00000000,00000001\nMems_allowed_list:\t0
       voluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n
       """

@@ -15,6 +15,8 @@ final class BytecodeStore {
   private static let script: UInt64 = checksum(
     of: Array(String(cString: orrery_compiler_script()).utf8))
 
+  /// What the program has loaded that changes how modules are compiled.
+  var hooks: ImportHooks = ImportHooks()
   /// The folders from which the program has imported packages, in which a compiler finds pytest and its dependencies.
   private var packageFolders: [String] = []
   /// The compiler processes, by interpreter and `.pyc` suffix; the value is nil for a compiler that has failed.
@@ -35,8 +37,9 @@ final class BytecodeStore {
 
   /// Returns the `.pyc` of a Python source, without timestamps; it is empty if the source has an error.
   ///
-  /// `suffix` is the end of the `.pyc` file's name, from `.cpython` on. The result is nil if no compiler works, or if
-  /// the calling process is not a `python` that existed before the run.
+  /// Its ninth byte is 1 if the compiler has warned. `suffix` is the end of the `.pyc` file's name, from `.cpython`
+  /// on. The result is nil if no compiler works, or if the calling process is not a `python` that existed before the
+  /// run.
   func bytecode(of source: [UInt8], at path: String, suffix: String, in call: CallContext)
     -> [UInt8]?
   {

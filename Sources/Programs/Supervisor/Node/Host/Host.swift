@@ -53,6 +53,8 @@ final class Host: ServerHost {
   var ownKeyLogs: [String] = []
   /// Records which files the node's setup command looks at, for the cache of its result; nil at other times.
   var inputs: SetupInputs?
+  /// Logs which of the user's files the node uses; nil unless a campaign watches for edits.
+  let sightings: SightingLog?
   var capture: RunCapture? { didSet { attachCapture() } }
 
   init(
@@ -62,6 +64,7 @@ final class Host: ServerHost {
     self.commons = commons
     self.instruments = instruments
     self.container = container
+    sightings = SightingLog(scenarioFolder: plan.folder)
     credentials = container?.credentials ?? Credentials(of: user == "root" ? 0 : 1_000)
     (self.nodeIndex, self.plan, name, userName) = (nodeIndex, plan, plan.names[nodeIndex], user)
     (self.sandbox, annex) = (sandbox, sandbox.directories.directory(of: name + ".host"))
@@ -173,6 +176,7 @@ final class Host: ServerHost {
     trust?.noteBundles(namedIn: (image?.settings.environment ?? []) + command.environment)
     program = try SupervisedProgram(
       plannedLaunch(of: command), seed: seed, switching: plan.switching, on: self)
+    sightings?.noteProgram(of: self)
     programWake = 0
     capture?.note(.starting, of: nodeIndex)
     disk.observe = { [unowned self] in program?.kernel.reachFileChange(by: $0) }

@@ -6,13 +6,14 @@ import OrreryPlatform
 /// Gives Python a valid `.pyc` for each module, whatever `__pycache__` holds on the machine.
 ///
 /// Compiling a module leaves Python's heap in another state than loading it does, and so do two valid files for one
-/// source. A run is therefore the same everywhere only if Python always loads, and always the same bytes.
+/// source. A run is therefore the same everywhere only if Python always loads, and always the same bytes. The
+/// exceptions are modules whose compilation has effects: a warning, or the work of an import hook.
 struct BytecodeCalls: ServerCallHandler {
   /// The names of the cache folders that Python and pytest leave in a project when they run outside Orrery.
   ///
   /// Simulated nodes get no copy of them, and do not see them in directory listings.
   static let leftovers: [String] = ["__pycache__", ".pytest_cache"]
-  private static let largestSource: Int = 64 << 20
+  static let largestSource: Int = 64 << 20
 
   /// The parts of a path such as `app/__pycache__/shop.cpython-311.opt-1.pyc`.
   private struct Name {
@@ -48,7 +49,11 @@ struct BytecodeCalls: ServerCallHandler {
   ///
   /// `address` is that of the path in the program's memory.
   func open(_ path: Location, at address: Int, flags: Int32) -> Treatment? {
-    guard let text = path.text, let name = Name(text) else { return nil }
+    guard let text = path.text else { return nil }
+    if text.hasSuffix(".py"), let real = kernel.view.resolve(path.whole, follows: true, in: call) {
+      kernel.bytecode.hooks.search(fileAt: real, in: kernel.view)
+    }
+    guard let name = Name(text) else { return nil }
     kernel.bytecode.noteImport(of: name.source)
     let location: Location = Location(name.source, from: path.descriptor, follows: true, in: call)
     guard let source = location.file, let real = location.resolved, source.status.isRegular,
@@ -58,14 +63,19 @@ struct BytecodeCalls: ServerCallHandler {
       of: AttributeCalls(call).attributes(of: source).modified)
     let stamp: [UInt8] = [time.tv_sec, source.status.st_size]
       .map { UInt32(truncatingIfNeeded: $0) }.withUnsafeBytes { Array($0) }
-    if !name.isOfPytest, isValid(path, for: stamp) { return nil }
+    kernel.bytecode.hooks.search(fileAt: real, in: kernel.view)
+    if !name.isOfPytest, path.file.map(isLeftover) == false, isValid(path, for: stamp) { return nil }
     // A module that a test has just written is used once, and the test may look for what Python does with it.
     if NodeLayout.temporaryFolders.contains(where: real.isPath), source.isMadeByRun { return nil }
-    guard name.isKnown else { return path.file.map(isLeftover) == true ? .failure(ENOENT) : nil }
+    guard name.isKnown, !isHooked(name) || isPrecompiled(path, from: real, with: stamp) else {
+      return withholding(path)
+    }
     guard let bytes = kernel.view.reading(real)?.bytes(at: 0, count: source.status.st_size),
       var code = kernel.bytecode.bytecode(of: bytes, at: name.source, suffix: name.suffix, in: call)
     else { return nil }
     guard !code.isEmpty else { return .failure(ENOENT) }
+    let hasWarned: Bool = code[8] != 0
+    if hasWarned, !isPrecompiled(path, from: real, with: stamp) { return withholding(path) }
     code.replaceSubrange(8..<16, with: stamp)
     // The end of the path serves as an empty name, and 1 is `MFD_CLOEXEC`.
     let arguments: [Int: Int] = [
@@ -76,12 +86,29 @@ struct BytecodeCalls: ServerCallHandler {
     }
   }
 
-  /// Whether an existing `.pyc` can be used: it is the same in every run, and is hash-based or matches its source.
+  /// Decides an `open` of a `.pyc` for which none is prepared, so that Python compiles as in a fresh checkout.
+  private func withholding(_ path: Location) -> Treatment? {
+    path.file.map(isLeftover) == true ? .failure(ENOENT) : nil
+  }
+
+  /// Whether the program may have an import hook that would compile a module differently.
+  private func isHooked(_ name: Name) -> Bool {
+    guard !name.isOfPytest else { return kernel.bytecode.hooks.hasAssertionHook }
+    kernel.bytecode.hooks.searchCommand(of: call)
+    return kernel.bytecode.hooks.hasLoader
+  }
+
+  /// Whether a module was compiled when it was installed, so that no import compiles it outside Orrery either.
+  private func isPrecompiled(_ path: Location, from source: String, with stamp: [UInt8]) -> Bool {
+    ImportHooks.isOfStandardLibrary(source)
+      || ImportHooks.isOfPackage(source) && isValid(path, for: stamp)
+  }
+
+  /// Whether a `.pyc` exists, and is hash-based or matches its source.
   ///
   /// `stamp` is the source's modification time and size, encoded as in the header of a `.pyc`.
   private func isValid(_ path: Location, for stamp: [UInt8]) -> Bool {
-    guard let file = path.file, !isLeftover(file),
-      let head = path.resolved.flatMap(kernel.view.reading)?.bytes(at: 0, count: 16),
+    guard let head = path.resolved.flatMap(kernel.view.reading)?.bytes(at: 0, count: 16),
       head.count == 16
     else { return false }
     return head[4] != 0 || Array(head[8...]) == stamp

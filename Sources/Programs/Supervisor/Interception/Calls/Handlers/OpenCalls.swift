@@ -42,7 +42,14 @@ struct OpenCalls: CallHandler {
       TerminalCalls(call).open($0, flags: flags)
     } otherwise: {
       let existing: stat? = isDirectory ? nil : path.file?.status
-      if let existing, existing.st_mode & S_IFMT == S_IFIFO, let name = path.resolved {
+      // These flags leave a pipe as it is.
+      let opensNothing: Bool =
+        flags & Linux.pathOnly != 0 || flags & (O_CREAT | O_EXCL) == O_CREAT | O_EXCL
+      if let existing, existing.st_mode & S_IFMT == S_IFIFO, !opensNothing, let name = path.resolved
+      {
+        guard !isPipeOfMachine(path) else {
+          return kernel.refuse("opening your named pipe \(name)", with: EACCES)
+        }
         return open(pipeAt: "/proc/\(thread.identifier)/root\(name)", flags: flags)
       }
       isDirectory = isDirectory || existing?.isDirectory == true
@@ -126,6 +133,18 @@ struct OpenCalls: CallHandler {
       thread.write(all: Array(path.utf8), to: text)
       return result
     }
+  }
+
+  /// Whether the named pipe at a path is the real machine's own, so that using it would reach programs outside the run.
+  ///
+  /// An overlay gives the node a pipe of its own. A read-only bind mount does not, and protects only stored data.
+  private func isPipeOfMachine(_ path: Location) -> Bool {
+    guard path.file?.isMadeByRun == false, let name = path.resolved,
+      !call.host.layout.readOnly.contains(where: name.isPath), let handle = path.handle
+    else { return false }
+    var status: statvfs = statvfs()
+    defer { withExtendedLifetime(handle) {} }
+    return fstatvfs(handle.number, &status) != 0 || status.f_flag & UInt(ST_RDONLY) != 0
   }
 
   /// Handles `open` of a named pipe, which waits until the other end is open too.

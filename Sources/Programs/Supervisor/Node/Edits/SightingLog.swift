@@ -1,0 +1,97 @@
+#if os(Linux)
+import OrreryLinux
+import OrreryPlatform
+import Synchronization
+
+/// Logs which files of the workspace and of the scenario's folder one node looks up or reads, for `WorkspaceEdits`.
+///
+/// All processes of a campaign append to one file. The run cannot notice that.
+final class SightingLog {
+  /// The sightings that this process has appended, for each log.
+  private static let logged: Mutex<[String: Set<FileSighting>]> = Mutex([:])
+  /// The system calls other than `open` whose result depends on a file's contents.
+  private static let readingCalls: Set<String> = [
+    "execve", "execveat", "link", "linkat", "rename", "renameat", "renameat2",
+  ]
+
+  private let log: String
+  /// The real folder that the node sees as `/scenario`.
+  private let folder: String
+  /// The node's paths of the entries that listings have shown to it.
+  private var listed: Set<String> = []
+
+  /// Creates the log of a node; nil unless a campaign watches for edits.
+  init?(scenarioFolder: String) {
+    guard let path = UserEnvironment.value(of: FileSighting.logVariable) else { return nil }
+    (log, folder) = (path, MachineLinks.resolved(MachinePath.absolute(scenarioFolder)))
+  }
+
+  /// Logs a system call's path, which may be relative to a descriptor; call it before the kernel executes that call.
+  func note(_ text: String, from descriptor: Int32, follows: Bool, in call: CallContext) {
+    guard !text.isEmpty else { return }
+    let path: String = call.kernel.view.whole(text, in: descriptor, for: call.thread)
+    guard call.name != "getdents64" else {
+      if realPath(of: path, on: call.host) != nil { listed.insert(path) }
+      return
+    }
+    note(path, follows: follows, isRead: Self.isReading(call), in: call)
+  }
+
+  /// Logs the executable of a node's newly started program, which no system call of that program names.
+  func noteProgram(of host: Host) {
+    guard let call = host.firstCall, let path = FileTree.link(at: "/proc/\(call.thread.identifier)/exe")
+    else { return }
+    add(path, isRead: true, on: host)
+  }
+
+  /// Logs an absolute path of the node, and the symbolic links through which it leads.
+  private func note(_ path: String, follows: Bool, isRead: Bool, in call: CallContext) {
+    let view: FileView = call.kernel.view
+    let end: String? =
+      view.passesLink(path)
+      ? view.resolve(path, follows: follows, in: call) { self.add($0, isRead: true, on: call.host) }
+      : Self.withoutDots(path)
+    if let end { add(end, isRead: isRead, on: call.host) }
+  }
+
+  private static func isReading(_ call: CallContext) -> Bool {
+    guard call.name == "open" || call.name == "openat" else { return readingCalls.contains(call.name) }
+    let flags: Int32 = call[call.name == "open" ? 1 : 2]
+    return flags & O_ACCMODE != O_WRONLY && flags & (O_TRUNC | Linux.pathOnly) == 0
+  }
+
+  /// Resolves a path that passes no symbolic link, which takes no system call.
+  private static func withoutDots(_ path: String) -> String {
+    var names: [Substring] = []
+    for name in path.utf8.split(separator: UInt8(ascii: "/")).map(Substring.init) where name != "." {
+      if name == ".." { _ = names.popLast() } else { names.append(name) }
+    }
+    return "/" + names.joined(separator: "/")
+  }
+
+  /// The machine's path for a node's resolved path; nil unless the node sees a watched file of the machine there.
+  private func realPath(of path: String, on host: Host) -> String? {
+    if path.isPath(within: NodePaths.scenario), !host.layout.yielded.contains(NodePaths.scenario) {
+      return folder + path.dropFirst(NodePaths.scenario.count)
+    }
+    guard host.layout.isInWorkspace(path), host.layout.isInLayer(path) else { return nil }
+    return host.files.layer?.has(path) == true ? nil : path
+  }
+
+  private func add(_ path: String, isRead: Bool, on host: Host) {
+    guard let real = realPath(of: path, on: host),
+      !BytecodeCalls.leftovers.contains(where: { path.utf8.contains($0.utf8) })
+    else { return }
+    let status: stat? = FileTree.status(of: real)
+    // A file that has gone since the listing, such as an editor's swap file, was not asked for by name.
+    guard status != nil || !listed.contains(path) else { return }
+    let kind: mode_t = (status?.st_mode ?? 0) & S_IFMT
+    let hasContents: Bool = isRead && (kind == S_IFREG || kind == S_IFLNK)
+    let sighting: FileSighting = FileSighting(
+      path: real, kind: Int(kind), version: status.flatMap { hasContents ? FileVersion($0).text : nil } ?? "")
+    guard Self.logged.withLock({ $0[log, default: []].insert(sighting).inserted }) else { return }
+    // It is unbuffered, since a worker may fork or be killed at any time.
+    Descriptor.open(log, flags: O_WRONLY | O_APPEND)?.put(sighting.record, at: 0)
+  }
+}
+#endif
