@@ -286,3 +286,13 @@ def test_an_error_names_the_verb(project):
     (project.folder / "tools/docker-compose").unlink()
     project.write("compose.yaml", "services: {a: {image: app, depends_on: [b]}, b: {image: app, depends_on: [a]}}")
     assert "orrery test: these services depend" in project.orrery("test --with compose.yaml -- /bin/true", 65)
+
+
+@pytest.mark.parametrize("mark, encoding", [("\ufeff", "utf-16-le"), ("", "utf-16-be"), ("\ufeff", "utf-32-le")])
+def test_variables_in_other_encodings_and_escapes_in_quotes(project, mark, encoding):
+    project.write(".env", f"{mark}A=été\r\nB=2\r\n".encode(encoding))
+    assert "[été 2 Café]" in imported(project, r"""
+services:
+  db: { <<: *app }
+  test: { <<: *app, command: [sh, -c, "echo [$A $B Caf\u00e9]"] }
+""")

@@ -153,7 +153,10 @@ struct VariableGroup {
       ("ORRERY_PARENT", "The process ID of a worker's parent, so that the worker ends with it."),
       ("ORRERY_DEPRECATIONS_SHOWN", "Keeps a child process from repeating its parent's warnings."),
       ("ORRERY_COVERAGE_FOLDER", "The folder in which workers log the functions that runs reach."),
-      ("ORRERY_SIGHTINGS_FILE", "The file in which workers log the workspace's files that runs use."),
+      (
+        "ORRERY_SIGHTINGS_FILE",
+        "The file in which workers log the workspace's files that runs use."
+      ),
       ("ORRERY_IMAGE_<HASH>", "The digest of a resolved image, so that all workers use the same."),
       ("ORRERY_USER_<NAME>", "Your own value of a variable that Orrery overrides for its workers."),
       ("ORRERY_PADDING", "Pads a node's environment to a multiple of 4 KiB, to fix its stack."),

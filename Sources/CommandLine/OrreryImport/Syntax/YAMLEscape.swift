@@ -17,7 +17,9 @@ enum YAMLEscape {
     }
     guard let number = takeNumber(from: &rest) else { return nil }
     // As in JSON, two escapes may be a surrogate pair of UTF-16.
-    guard (0xd800..<0xdc00).contains(number), rest.hasPrefix("\\u") else { return Unicode.Scalar(number) }
+    guard (0xd800..<0xdc00).contains(number), rest.hasPrefix("\\u") else {
+      return Unicode.Scalar(number)
+    }
     rest.removeFirst()
     guard let low = takeNumber(from: &rest), (0xdc00..<0xe000).contains(low) else { return nil }
     return Unicode.Scalar(0x1_0000 + (number - 0xd800) * 0x400 + (low - 0xdc00))
@@ -28,7 +30,9 @@ enum YAMLEscape {
     guard quote == "\"" else { return String(written.replacing("''", with: "'")) }
     var (text, rest): (String, Substring) = ("", written)
     while let next = rest.popFirst() {
-      guard let part = next == "\\" ? take(from: &rest).map(Character.init) : next else { return nil }
+      guard let part = next == "\\" ? take(from: &rest).map(Character.init) : next else {
+        return nil
+      }
       text.append(part)
     }
     return text

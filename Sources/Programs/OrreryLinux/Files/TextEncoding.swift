@@ -24,8 +24,11 @@ package enum TextEncoding {
     _ bytes: [UInt8], as encoding: Encoding.Type, isLittleEndian: Bool
   ) -> String {
     let size: Int = MemoryLayout<Encoding.CodeUnit>.size
-    let units: [Encoding.CodeUnit] = stride(from: 0, through: bytes.count - size, by: size).map { start in
-      let unit: Encoding.CodeUnit = bytes[start..<(start + size)].reduce(0) { $0 << 8 | Encoding.CodeUnit($1) }
+    let units: [Encoding.CodeUnit] = stride(from: 0, through: bytes.count - size, by: size).map {
+      start in
+      let unit: Encoding.CodeUnit = bytes[start..<(start + size)].reduce(0) {
+        $0 << 8 | Encoding.CodeUnit($1)
+      }
       return isLittleEndian ? unit.byteSwapped : unit
     }
     return String(decoding: units, as: encoding)

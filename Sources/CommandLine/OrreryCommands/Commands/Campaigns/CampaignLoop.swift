@@ -110,7 +110,8 @@ struct CampaignLoop {
       })
     cost.end()
     for group in servers.check(&standing) { announce(group) }
-    progress.end(because: servers.edits.hasFound ? Self.edited : reason ?? "all of its runs are made")
+    progress.end(
+      because: servers.edits.hasFound ? Self.edited : reason ?? "all of its runs are made")
     progress.suggestFollowing(boots.unfinished, among: files, hasResults: standing.result.runs > 0)
   }
 

@@ -76,7 +76,8 @@ final class ServerFindings {
   ///
   /// Of the findings in one run, reruns test only the first that is asked for.
   func story(of finding: Finding, in file: ScenarioFile) throws(CommandFailure) -> Story? {
-    guard !edits.hasFound, let story = try rerun(of: finding.seed, in: file).stories[finding.signature]
+    guard !edits.hasFound,
+      let story = try rerun(of: finding.seed, in: file).stories[finding.signature]
     else {
       return nil
     }

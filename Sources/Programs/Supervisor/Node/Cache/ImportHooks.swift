@@ -36,7 +36,8 @@ struct ImportHooks {
     let line: [UInt8] = ProcessFile("cmdline", of: call.thread.identifier).bytes
     guard commands.insert(line).inserted else { return }
     search(line, isOfPackage: false)
-    guard let script = line.split(separator: 0).dropFirst().first(where: { !$0.starts(with: "-".utf8) })
+    guard
+      let script = line.split(separator: 0).dropFirst().first(where: { !$0.starts(with: "-".utf8) })
     else { return }
     let path: String = call.kernel.view.whole(FileName.text(of: script), for: call.thread)
     search(fileAt: path, in: call.kernel.view)
@@ -47,9 +48,13 @@ struct ImportHooks {
     if has("def pytest_assertion_pass") { hasAssertionHook = true }
     let compiles: Bool =
       has("source_to_code")
-      && ["def source_to_code", "source_to_code =", "source_to_code=", "source_to_code\"", "source_to_code'"]
-        .contains(where: has)
-    let rewritesSource: Bool = has("def get_data") && ["SourceFileLoader):", "SourceLoader):"].contains(where: has)
+      && [
+        "def source_to_code", "source_to_code =", "source_to_code=", "source_to_code\"",
+        "source_to_code'",
+      ]
+      .contains(where: has)
+    let rewritesSource: Bool =
+      has("def get_data") && ["SourceFileLoader):", "SourceLoader):"].contains(where: has)
     // Packages such as typeguard give their bytecode other names, and are imported by many suites that never use them.
     if compiles || rewritesSource, !(isOfPackage && has("cache_from_source")) { hasLoader = true }
   }

@@ -13,7 +13,8 @@ struct FileSighting: Hashable {
 
   /// The fields with spaces between them, and a zero byte at the end.
   var record: [UInt8] {
-    Array("\(kind) \(version) ".utf8) + FileName.bytes(of: path).map(UInt8.init(truncatingIfNeeded:))
+    Array("\(kind) \(version) ".utf8)
+      + FileName.bytes(of: path).map(UInt8.init(truncatingIfNeeded:))
   }
 }
 

@@ -39,7 +39,8 @@ final class SightingLog {
 
   /// Logs the executable of a node's newly started program, which no system call of that program names.
   func noteProgram(of host: Host) {
-    guard let call = host.firstCall, let path = FileTree.link(at: "/proc/\(call.thread.identifier)/exe")
+    guard let call = host.firstCall,
+      let path = FileTree.link(at: "/proc/\(call.thread.identifier)/exe")
     else { return }
     add(path, isRead: true, on: host)
   }
@@ -55,7 +56,9 @@ final class SightingLog {
   }
 
   private static func isReading(_ call: CallContext) -> Bool {
-    guard call.name == "open" || call.name == "openat" else { return readingCalls.contains(call.name) }
+    guard call.name == "open" || call.name == "openat" else {
+      return readingCalls.contains(call.name)
+    }
     let flags: Int32 = call[call.name == "open" ? 1 : 2]
     return flags & O_ACCMODE != O_WRONLY && flags & (O_TRUNC | Linux.pathOnly) == 0
   }
@@ -63,7 +66,8 @@ final class SightingLog {
   /// Resolves a path that passes no symbolic link, which takes no system call.
   private static func withoutDots(_ path: String) -> String {
     var names: [Substring] = []
-    for name in path.utf8.split(separator: UInt8(ascii: "/")).map(Substring.init) where name != "." {
+    for name in path.utf8.split(separator: UInt8(ascii: "/")).map(Substring.init) where name != "."
+    {
       if name == ".." { _ = names.popLast() } else { names.append(name) }
     }
     return "/" + names.joined(separator: "/")
@@ -88,7 +92,8 @@ final class SightingLog {
     let kind: mode_t = (status?.st_mode ?? 0) & S_IFMT
     let hasContents: Bool = isRead && (kind == S_IFREG || kind == S_IFLNK)
     let sighting: FileSighting = FileSighting(
-      path: real, kind: Int(kind), version: status.flatMap { hasContents ? FileVersion($0).text : nil } ?? "")
+      path: real, kind: Int(kind),
+      version: status.flatMap { hasContents ? FileVersion($0).text : nil } ?? "")
     guard Self.logged.withLock({ $0[log, default: []].insert(sighting).inserted }) else { return }
     // It is unbuffered, since a worker may fork or be killed at any time.
     Descriptor.open(log, flags: O_WRONLY | O_APPEND)?.put(sighting.record, at: 0)

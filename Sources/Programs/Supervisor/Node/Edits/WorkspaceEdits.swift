@@ -67,13 +67,16 @@ package final class WorkspaceEdits {
 
   /// Takes in a sighting, and returns the edit that it shows, if any.
   private func add(_ sighting: FileSighting) -> Edit? {
-    if !sighting.version.isEmpty, knownReads.insert(sighting).inserted { readFiles.append(sighting) }
+    if !sighting.version.isEmpty, knownReads.insert(sighting).inserted {
+      readFiles.append(sighting)
+    }
     guard let old = kinds[sighting.path] else {
       kinds[sighting.path] = sighting.kind
       return nil
     }
     guard old != sighting.kind else { return nil }
-    return Edit(path: sighting.path, kind: old == 0 ? .created : sighting.kind == 0 ? .removed : .changed)
+    return Edit(
+      path: sighting.path, kind: old == 0 ? .created : sighting.kind == 0 ? .removed : .changed)
   }
 
   /// Returns the edit of a file that a run has read, if there is one.

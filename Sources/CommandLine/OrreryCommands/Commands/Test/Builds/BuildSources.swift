@@ -27,7 +27,8 @@ enum BuildSources {
   /// Whether a file is certainly part of a build, by its name or by a folder in which tools take every file.
   static func isCode(_ path: String) -> Bool {
     let names: [Substring] = path.split(separator: "/")
-    return codeEndings.contains(where: path.hasSuffix) || manifests.contains(String(names.last ?? ""))
+    return codeEndings.contains(where: path.hasSuffix)
+      || manifests.contains(String(names.last ?? ""))
       || names.dropLast().contains { ["src", "Sources", "Tests"].contains($0) }
   }
 
@@ -35,19 +36,24 @@ enum BuildSources {
   static func isOutput(_ path: String, with status: stat) -> Bool {
     let isStream: Bool = [STDOUT_FILENO, STDERR_FILENO].contains { number in
       var stream: stat = stat()
-      return fstat(number, &stream) == 0 && (stream.st_dev, stream.st_ino) == (status.st_dev, status.st_ino)
+      return fstat(number, &stream) == 0
+        && (stream.st_dev, stream.st_ino) == (status.st_dev, status.st_ino)
     }
-    return !isCode(path) && (status.st_size == 0 || isStream || reportEndings.contains(where: path.hasSuffix))
+    return !isCode(path)
+      && (status.st_size == 0 || isStream || reportEndings.contains(where: path.hasSuffix))
   }
 
   /// The path from a workspace to the outermost folder at or above it that has a manifest; empty or ending in a slash.
   ///
   /// The search ends at the root of a repository.
   static func root(above workspace: String) -> String {
-    let depth: Int = MachineLinks.resolved(MachinePath.absolute(workspace)).split(separator: "/").count
+    let depth: Int = MachineLinks.resolved(MachinePath.absolute(workspace)).split(separator: "/")
+      .count
     var root: String = ""
     for path in (0..<depth).map({ String(repeating: "../", count: $0) }) {
-      let has = { (name: String) -> Bool in FileTree.status(of: "\(workspace)/\(path)\(name)") != nil }
+      let has = { (name: String) -> Bool in
+        FileTree.status(of: "\(workspace)/\(path)\(name)") != nil
+      }
       if manifests.contains(where: has) { root = path }
       if has(".git") { break }
     }

@@ -38,12 +38,15 @@ struct BuildStamp: Codable {
     where !BuildSources.isOutput(path, with: status) {
       let version: FileVersion = FileVersion(status)
       // Such a file is being written by a program like `tee`.
-      let isLog: Bool = version.time > began.timeIntervalSince1970 - clockTick && !BuildSources.isCode(path)
+      let isLog: Bool =
+        version.time > began.timeIntervalSince1970 - clockTick && !BuildSources.isCode(path)
       if !isLog { sources[path] = version.text }
     }
     var replays: [String: TestReplayCommand] = read(for: file, in: workspace)?.replays ?? [:]
     replays[file.digest.description] = replay
-    let products: [String] = command(of: file).filter { $0.hasPrefix(".orrery/") && ScenarioFile.isFile($0) }
+    let products: [String] = command(of: file).filter {
+      $0.hasPrefix(".orrery/") && ScenarioFile.isFile($0)
+    }
     let stamp: BuildStamp = BuildStamp(
       root: root, sources: sources, products: products, latest: replay, replays: replays)
     try OutputFile.write(StableJSON.line(stamp), to: "\(folder)/\(name(for: file))")
@@ -60,8 +63,10 @@ struct BuildStamp: Codable {
       case .text(let text): (reference, seed) = (text, context.arguments[ifDeclared: .seed])
       default: continue
       }
-      guard mentionsWorkspace(reference), let file = try? context.product.scenarioToInspect(reference),
-        context.options.allowsScenario || ProgramPermission.allows(file), let workspace = file.workspace,
+      guard mentionsWorkspace(reference),
+        let file = try? context.product.scenarioToInspect(reference),
+        context.options.allowsScenario || ProgramPermission.allows(file),
+        let workspace = file.workspace,
         let stamp = read(for: file, in: workspace), let change = stamp.change(in: workspace)
       else { continue }
       let replay: TestReplayCommand = stamp.replays[file.digest.description] ?? stamp.latest
@@ -76,13 +81,15 @@ struct BuildStamp: Codable {
   /// Whether a file may be a scenario with a workspace, which is far cheaper to tell than reading it as one.
   private static func mentionsWorkspace(_ reference: String) -> Bool {
     let path: String = String(reference.prefix { $0 != "?" })
-    return [".json5", CapsuleFile.suffix].contains(where: path.hasSuffix) && MachinePath.isFile(path)
+    return [".json5", CapsuleFile.suffix].contains(where: path.hasSuffix)
+      && MachinePath.isFile(path)
       && FileManager.default.contents(atPath: path)?.contains(text: "workspace") == true
   }
 
   private static func command(of file: ScenarioFile) -> [String] {
     let value: StrictValue? = file.scenario.clients.values(of: "command").first
-    return (try? value?.list { (word: StrictValue) throws(ScenarioError) in try word.string() }) ?? []
+    return (try? value?.list { (word: StrictValue) throws(ScenarioError) in try word.string() })
+      ?? []
   }
 
   /// The name of a stamp's file, which depends only on the test command, so that a capsule finds it too.

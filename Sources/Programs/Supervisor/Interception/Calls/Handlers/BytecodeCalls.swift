@@ -64,7 +64,9 @@ struct BytecodeCalls: ServerCallHandler {
     let stamp: [UInt8] = [time.tv_sec, source.status.st_size]
       .map { UInt32(truncatingIfNeeded: $0) }.withUnsafeBytes { Array($0) }
     kernel.bytecode.hooks.search(fileAt: real, in: kernel.view)
-    if !name.isOfPytest, path.file.map(isLeftover) == false, isValid(path, for: stamp) { return nil }
+    if !name.isOfPytest, path.file.map(isLeftover) == false, isValid(path, for: stamp) {
+      return nil
+    }
     // A module that a test has just written is used once, and the test may look for what Python does with it.
     if NodeLayout.temporaryFolders.contains(where: real.isPath), source.isMadeByRun { return nil }
     guard name.isKnown, !isHooked(name) || isPrecompiled(path, from: real, with: stamp) else {
