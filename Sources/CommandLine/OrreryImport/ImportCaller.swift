@@ -1,15 +1,17 @@
 package import Terminal
 import Text
 
-/// The Orrery command that imports files, with its subcommand name and its callbacks for reading files and showing
-/// hints.
+/// The `orrery` subcommand on whose behalf a user's files, such as a Compose file, are converted into a scenario file.
+///
+/// It gives the converter a name for error messages, and callbacks for reading files and showing hints.
 package struct ImportCaller {
   /// The column at which messages wrap, so that they fit 80 columns with their indentation.
   static let lineWidth: Int = 78
 
   /// The subcommand that the user typed, such as `new` or `test`, with which errors begin.
   let verb: String
-  /// Reads an input file, and lets the command record its path so that no output overwrites it.
+  /// Returns the bytes of the file at a path; the subcommand records the path, so that none of its outputs overwrites
+  /// that file.
   let read: (String) throws(CommandFailure) -> [UInt8]
   /// Shows a line of advice, unless the user has asked for quiet or machine-readable output.
   let hint: (String) -> Void
@@ -26,7 +28,8 @@ package struct ImportCaller {
   /// The words that name the command in an error, such as `orrery new`.
   var name: String { "\(Program.name) \(verb)" }
 
-  /// Makes an error about an input, with each non-empty piece of advice on lines of its own.
+  /// Makes the error `orrery VERB: complaint` for a bad input file, with each non-empty piece of advice on lines of its
+  /// own.
   package func failure(_ complaint: String, _ advice: String...) -> CommandFailure {
     let paragraphs: [String] = ["\(name): \(complaint)"] + advice.filter { !$0.isEmpty }
     let lines: [String] = paragraphs.flatMap {
@@ -35,7 +38,8 @@ package struct ImportCaller {
     return CommandFailure(badInput: lines.joined(separator: "\n  ") + "\n")
   }
 
-  /// Says on stderr how the import differs from what the user asked for; unlike a hint, a note is always shown.
+  /// Prints a `note:` on stderr, such as that an installed server replaces a missing image; unlike a hint, it is shown
+  /// in quiet mode too.
   func note(_ text: String) {
     let lines: [String] = TextLayout.wrap("note: \(PrintableText(text))", width: Self.lineWidth)
     StandardError.write(lines.joined(separator: "\n  ") + "\n")

@@ -1,6 +1,6 @@
 import OrreryPlatform
 
-/// Helpers for the paths that the user's files name.
+/// Tests and normalizes the file paths that come from the user's command line or from files such as `compose.yaml`.
 enum UserPath {
   /// Whether a path exists and is no folder; pipes and devices count as files.
   static func isFile(_ path: String) -> Bool {

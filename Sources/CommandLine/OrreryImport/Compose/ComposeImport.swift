@@ -5,17 +5,22 @@ import Supervisor
 package import Terminal
 import Text
 
-/// Converts a Compose project into a scenario, as `orrery new cluster compose.yaml` does.
+/// Converts a Docker Compose project into a scenario file, Orrery's description of a cluster to simulate, as
+/// `orrery new cluster compose.yaml` does.
 package struct ComposeImport {
-  /// The image of a service: the reference by which a scenario finds it, and its contents if it is on this machine.
+  /// The result of looking for a Compose service's container image on this machine.
+  ///
+  /// `reference` is the name to write into the generated scenario file, such as `./images.tar:redis:7`. `image` is nil
+  /// if it was not found.
   private struct Source {
     let reference: String
     var image: ContainerImage?
-    /// Whether the image was found by its tag alone, although the service pins it with a digest.
+    /// Whether the Compose file pins the image with `@sha256:…`, but it was matched by its tag alone because the image
+    /// archive records no digests.
     var isUnpinned: Bool = false
 
-    /// Tells a service which volumes its image declares, and records an unchecked digest as a setting that the scenario
-    /// lacks.
+    /// Copies the image's `VOLUME` paths into a Compose service, and adds a warning to it if the image's pinned digest
+    /// could not be verified.
     func apply(to service: inout ComposeService) {
       service.imageVolumes = image?.volumes
       guard isUnpinned else { return }
@@ -36,7 +41,8 @@ package struct ComposeImport {
     [".yaml", ".yml", ".json"].contains(where: path.hasSuffix)
   }
 
-  /// Converts the Compose files among `paths` into a scenario; the other paths are image archives or OCI layouts.
+  /// Converts the Compose files among `paths` into the contents of an Orrery scenario file; the other paths are image
+  /// archives or OCI layouts.
   package func scenario(from paths: [String]) throws(CommandFailure) -> ComposeScenario {
     let project: ComposeProject = try ComposeProject(
       paths.filter(Self.isComposeFile), selecting: selection, for: caller)
@@ -67,7 +73,8 @@ package struct ComposeImport {
       test: services.first { $0.name == test }, lacksImages: sources.contains { $0.image == nil })
   }
 
-  /// Finds each service's image in the named archives, or else in the user's container engine; nothing is pulled.
+  /// Looks for each Compose service's image in the given archives, or else in the user's container engine, such as
+  /// Docker; nothing is pulled.
   private func sources(of all: [ComposeService], in archives: [String]) throws(CommandFailure)
     -> [Source]
   {
@@ -83,7 +90,10 @@ package struct ComposeImport {
     return sources
   }
 
-  /// Finds one service's image by trying each of `prefixes`, such as `./images.tar:`, before the image's name.
+  /// Looks for a Compose service's image in each archive, and then in the user's container engine.
+  ///
+  /// Each of `prefixes`, such as `./images.tar:`, names an archive. A missing image is an error only if there are
+  /// archives.
   private func source(of service: ComposeService, in prefixes: [String]) throws(CommandFailure)
     -> Source
   {
@@ -116,7 +126,7 @@ package struct ComposeImport {
         + reasons.indentedLines)
   }
 
-  /// Returns the name of the service that runs the project's tests, or nil if none does.
+  /// Returns the name of the Compose service that runs the project's tests, or nil if none does.
   ///
   /// That is the one that the user names, or else one on which no other depends and that has Antithesis test templates
   /// or a name such as `test`.
@@ -144,7 +154,8 @@ package struct ComposeImport {
 }
 
 extension ImportCaller {
-  /// Throws an error that lists the services which cannot be imported, unless there are none.
+  /// Throws an error that gives `reason` and lists the Compose services which cannot be simulated, one per line; does
+  /// nothing if `lines` is empty.
   func refuse(_ lines: [String], because reason: String) throws(CommandFailure) {
     guard !lines.isEmpty else { return }
     throw CommandFailure(

@@ -2,7 +2,7 @@ import OrreryLinux
 import Supervisor
 import Text
 
-/// A volume, a bind mount or a tmpfs of one service.
+/// A volume, bind mount or tmpfs that a service in a Compose file mounts.
 struct ComposeMount {
   /// The mount's `type` in Compose, such as `bind`, `volume` or `tmpfs`.
   private(set) var kind: String
@@ -11,9 +11,10 @@ struct ComposeMount {
   /// The absolute path of the mount within the container.
   var target: String
   var isReadOnly: Bool
-  /// Identifies the mounted storage, so it is equal for all mounts of one volume or host path.
+  /// The volume's name or the absolute host path, by which mounts of the same storage in different services are
+  /// matched.
   ///
-  /// For a subfolder of that storage, it continues with a slash and the subfolder's path.
+  /// For a mount of a subfolder, a slash and the subfolder's path follow.
   var store: String
   /// Whether the volume starts empty, without the image's files at the target.
   let isNoCopy: Bool
@@ -37,11 +38,12 @@ struct ComposeMount {
   }
 
   var isFile: Bool { kind == "bind" && UserPath.isFile(store) }
-  /// Whether this is a bind mount of an existing file or folder, of which a node gets a copy.
+  /// Whether this is a bind mount of an existing host file or folder, which Orrery copies into the simulated machine
+  /// instead of mounting it.
   var isCopied: Bool { isFile || kind == "bind" && UserPath.isFolder(store) }
 
-  /// The resource of the host, such as the Docker socket, that this mount exposes and no simulated node can have; nil
-  /// if none.
+  /// Words for an error message, such as "the Docker socket", if this mount exposes a host resource that no simulated
+  /// machine can have; otherwise nil.
   var refusal: String? {
     if (source + target).contains(/(docker|podman|containerd)\.sock/)
       || ["/run", "/var/run"].contains(source)
@@ -53,20 +55,23 @@ struct ComposeMount {
     return isDevice ? "the device \(source)" : nil
   }
 
-  /// Whether a simulated node can provide this mount.
+  /// Whether Orrery can reproduce this mount on a simulated machine, which it cannot for the Docker socket, `/dev`,
+  /// `/proc` or `/sys`, for example.
   var isPossible: Bool {
     refusal == nil && ["bind", "volume", "tmpfs"].contains(kind) && source != "/"
       && ![source, target].contains { ["/dev", "/proc", "/sys"].contains(where: $0.isPath) }
   }
 
-  /// Whether this mount is a folder that can become a volume shared between nodes.
+  /// Whether this mount is a folder that several simulated machines could share; a tmpfs or a single file is not.
   var isShareable: Bool { isPossible && kind != "tmpfs" && !isFile }
 }
 
-/// Decides which mounted folders of a project become volumes that several nodes share.
+/// Decides which volumes and bind-mounted folders of a Compose project must be shared between simulated machines, since
+/// several containers use them.
 struct ComposeSharing {
   private var mounts: [(service: String, mount: ComposeMount)] = []
-  /// The Compose volumes and host folders that several nodes share, each with the name of its volume in the scenario.
+  /// The Compose volumes and host folders that several containers share, each with the name that it gets in the
+  /// generated scenario file.
   private var volumes: [(store: String, name: String)] = []
 
   init(among all: [ComposeService]) {
@@ -88,7 +93,8 @@ struct ComposeSharing {
     mounts.filter { $0.service == service }.map(\.mount)
   }
 
-  /// Returns all mounts of the same storage as a given mount, with their services.
+  /// Returns every mount, in any Compose service, of the same volume or host path as `mount`, each with its service's
+  /// name.
   func users(of mount: ComposeMount) -> [(service: String, mount: ComposeMount)] {
     mounts.filter { $0.mount.store == mount.store }
   }
@@ -97,14 +103,17 @@ struct ComposeSharing {
     users(of: mount).contains { !$0.mount.isReadOnly }
   }
 
-  /// Returns the name of the shared volume that replaces a mount, or nil if the mount is not shared.
+  /// Returns the name that a mount's storage has as a shared volume in the generated scenario file, or nil if it is not
+  /// shared.
   func volume(for mount: ComposeMount) -> String? {
     mount.isShareable ? volumes.first { $0.store == mount.store }?.name : nil
   }
 
-  /// Adds a nested mount wherever one service mounts a subfolder of another service's folder.
+  /// Adds a mount wherever one Compose service mounts a subfolder of what another mounts, such as `./data/logs` and
+  /// `./data`.
   ///
-  /// A shared volume can only be mounted whole, so the subfolder becomes a volume that both services mount.
+  /// Simulated machines can share a volume only as a whole, so the subfolder becomes a volume of its own that both
+  /// services mount.
   private mutating func addInnerFolders() {
     let folders: [(service: String, mount: ComposeMount)] = mounts.filter(\.mount.isShareable)
     for (service, outer) in folders {
@@ -126,7 +135,8 @@ struct ComposeSharing {
     }
   }
 
-  /// Derives a name for a new shared volume from the mount's source, different from all earlier names.
+  /// Returns an unused name for a shared volume in the generated scenario file, such as `data-logs` for a mount of
+  /// `./data/logs`.
   private func freeName(for mount: ComposeMount, in project: ComposeProject) -> String {
     let text: String =
       mount.kind == "bind"

@@ -1,13 +1,17 @@
 import Terminal
 import Text
 
-/// How a project refers to its own services and to other projects.
+/// Resolves a Compose file's references to its own services, such as `service:db`, and to other Compose files through
+/// `include`.
 extension ComposeProject {
-  /// The most levels of `include` that are followed, so that a cycle of files ends.
+  /// The most levels of Compose's `include` that are followed, so that files which include each other do not recurse
+  /// for ever.
   private static let deepestInclude: Int = 8
 
-  /// Returns the service that `NAME`, `service:NAME` or `container:NAME` refers to, or the text itself if no container
-  /// matches.
+  /// Returns the name of the Compose service that a `network_mode` or `volumes_from` value refers to: `NAME`,
+  /// `service:NAME` or `container:NAME`.
+  ///
+  /// If no service has the named container, the result is `text` itself.
   func service(in text: String) -> String {
     guard text.hasPrefix("container:") else { return String(text.trimmingPrefix("service:")) }
     let wanted: String = String(text.trimmingPrefix("container:"))
@@ -16,10 +20,10 @@ extension ComposeProject {
     }?.step ?? text
   }
 
-  /// Returns the `.env` files of the projects that a Compose file includes, the innermost first.
+  /// Returns the `.env` files of the projects that a Compose file pulls in with `include`, the innermost first.
   ///
-  /// `docker compose config` does not list these files. If one is missed, the import reports its variables as not
-  /// carried over.
+  /// `docker compose config` does not list these files. If one is missed, the user is warned that the values of its
+  /// variables were not imported.
   static func includedVariableFiles(
     of path: String, in folder: String, for caller: ImportCaller, depth: Int = 0
   ) -> [String] {

@@ -6,29 +6,36 @@ package import Text
 
 /// A Compose project, in the form in which `docker compose config` prints it.
 struct ComposeProject {
-  /// A project in two forms: `resolved` has the values of its variables, and `written` still has references such as
-  /// `${NAME}`.
+  /// A parsed Compose file in two forms: `resolved` has its variables replaced by their values, and `written` still has
+  /// references such as `${NAME}`.
   typealias Documents = (resolved: JSON5Value, written: JSON5Value)
 
-  /// The most services that are imported; each needs at least one node of the simulated network.
+  /// The most services that a Compose file may have to be imported; each needs at least one machine on the simulated
+  /// network.
   private static let mostServices: Int = 250
-  /// The fewest characters that a variable's value must have to be recognised within another text; shorter ones match
-  /// by chance.
+  /// The fewest characters that a `.env` variable's value must have for `concealing` to replace it with `${NAME}`
+  /// inside a longer string.
+  ///
+  /// Shorter values would match by chance.
   private static let shortestConcealedValue: Int = 4
-  /// The most `..` steps in a relative path; a file that is further away keeps its absolute path.
+  /// The most `..` steps in a path that is written relative to the Compose project's folder; a file that is further
+  /// away keeps its absolute path.
   private static let mostParentSteps: Int = 3
 
-  /// The project with its variables replaced by their values, and its short forms written out.
+  /// The Compose file as JSON, with `${NAME}` replaced by its value, and short forms such as the port `"80:80"`
+  /// expanded to the long syntax.
   let resolved: JSON5Value
-  /// The project with references such as `${NAME}` in place of the values of variables, which may be secret.
+  /// The Compose file as JSON, with references such as `${NAME}` left in, since the values of variables may be secret.
   let written: JSON5Value
   /// The absolute path of the project's folder.
   let folder: String
   /// The `.env` files that give the project's variables their values.
   private(set) var variableFiles: [String] = []
-  /// The variables of the `.env` files, longest value first; empty unless the project was read from JSON.
+  /// The variables of the `.env` files, longest value first, which `concealing` turns back into `${NAME}` to keep
+  /// secrets out of generated files.
   ///
-  /// That JSON has no references left, so `concealing` has to recognise the values themselves.
+  /// It is empty unless the input was the JSON output of `docker compose config`, which has values in place of
+  /// references.
   private var known: [(name: String, text: String)] = []
 
   init(resolved: JSON5Value, written: JSON5Value, folder: String, variableFiles: [String]) {
@@ -102,8 +109,9 @@ struct ComposeProject {
     return ordered
   }
 
-  /// Reads the variables and their values into `known`, from the chosen files or else from the `.env` files beside the
-  /// project.
+  /// Loads the variables of the `.env` files into `known`, so that their values can be kept out of generated files.
+  ///
+  /// It reads the files in `chosen`, or if there are none, those in the Compose project's folder.
   private mutating func learnValues(in chosen: [String], for caller: ImportCaller)
     throws(CommandFailure)
   {
@@ -143,7 +151,8 @@ struct ComposeProject {
     return all.first { (try? MachineTool.output(of: $0 + ["version"])) != nil }
   }
 
-  /// Runs Compose's `config` twice: with the references to variables kept, and with their values.
+  /// Runs `docker compose config` twice, and returns the project as JSON both with `${NAME}` replaced by its value and
+  /// with it left in.
   private static func documents(
     printedBy command: [String], selecting selection: ComposeSelection, for caller: ImportCaller
   ) throws(CommandFailure) -> Documents {
@@ -166,7 +175,7 @@ struct ComposeProject {
     return try document(bytes, named: "docker compose config")
   }
 
-  /// Parses a project in JSON, and checks that it and each of its services is an object.
+  /// Parses the JSON that `docker compose config` prints, and checks that it and each of its services is an object.
   private static func document(_ bytes: [UInt8], named name: String) throws(CommandFailure)
     -> JSON5Value
   {
@@ -182,7 +191,8 @@ struct ComposeProject {
 
   var name: String { resolved[["name"]]?.scalar ?? "compose" }
 
-  /// Returns a text with references in place of the values from `.env` files, so that no secret reaches a scenario.
+  /// Replaces values from `.env` files within `text` by references such as `${PASSWORD}`, so that no secret reaches the
+  /// generated scenario file.
   ///
   /// A short value is replaced only if it is the whole text and `name` is the name of its variable.
   func concealing(_ text: String, named name: String? = nil) -> String {
@@ -205,7 +215,8 @@ struct ComposeProject {
     return done
   }
 
-  /// Returns an absolute path relative to the project's folder, unless it lies far outside the project.
+  /// Rewrites an absolute path as one relative to the Compose project's folder; a path far outside that folder stays
+  /// absolute.
   func relative(_ path: String) -> String {
     let (own, other) = (folder.split(separator: "/"), path.split(separator: "/"))
     let shared: Int = zip(own, other).prefix { $0 == $1 }.count

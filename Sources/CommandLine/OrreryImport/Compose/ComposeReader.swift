@@ -7,9 +7,10 @@ import Text
 ///
 /// It replaces variables and writes out the short forms of ports and volumes. It refuses whatever merges several files.
 struct ComposeReader {
-  /// The keys of a service in which references such as `${NAME}` are kept, because each run substitutes them anew.
+  /// The keys of a Compose service in which `${NAME}` is not replaced during the import, because Orrery replaces it
+  /// each time it runs the service.
   private static let keysWithReferences: [String] = ["environment", "env_file"]
-  /// The keys whose values are booleans, which YAML can also spell `yes` or `True`.
+  /// The keys of a Compose file whose values are booleans, which YAML can also spell `yes` or `True`.
   private static let flags: Set<String> = [
     "privileged", "use_api_socket", "init", "stdin_open", "tty", "read_only", "disable", "nocopy",
     "external",
@@ -19,14 +20,15 @@ struct ComposeReader {
 
   /// The absolute path of the project's folder.
   let folder: String
-  /// The absolute paths of the files that give variables their values.
+  /// The absolute paths of the `.env` files that supply the values for `${NAME}` in the Compose file.
   let variableFiles: [String]
   let caller: ImportCaller
 
-  /// Reads the first of `files` as a Compose project, and fails if there are more, since only Compose can merge them.
+  /// Parses the Compose file `files[0]` into JSON, with and without its variables replaced; more files are an error,
+  /// since only Compose can merge them.
   ///
-  /// With a selection, the result is the whole project as Compose would start it: checked, named, and without the
-  /// services of inactive profiles. Without one, all services stay for the caller to pick from.
+  /// With a `selection` of profiles, the result is the project as Compose would start it: checked, named, and without
+  /// the services of inactive profiles. With nil, all services stay for the caller to pick from.
   func documents(of files: [String], selecting selection: ComposeSelection?) throws(CommandFailure)
     -> ComposeProject.Documents
   {
@@ -59,7 +61,10 @@ struct ComposeReader {
     return (asStarted(selection.applied(to: all.resolved)), all.written)
   }
 
-  /// Substitutes the variables of a parsed project and expands its short syntax; all scalars of `document` are strings.
+  /// Returns a parsed Compose file in two forms: with `${NAME}` replaced and ports and volumes in the long syntax, and
+  /// as it was written.
+  ///
+  /// All scalars of `document` must be strings.
   func documents(of document: JSON5Value) throws(CommandFailure) -> ComposeProject.Documents {
     let variables: ComposeVariables = variables(of: document)
     var written: JSON5Value = .object(of: [])
@@ -88,7 +93,8 @@ struct ComposeReader {
     return (rest.setting("services", to: resolved), document.setting("services", to: written))
   }
 
-  /// Returns the values of the variables that a project refers to; the user's shell overrides the files.
+  /// Returns the values for the `${NAME}` references in a Compose file, from the `.env` files and the user's shell,
+  /// which overrides them.
   private func variables(of document: JSON5Value) -> ComposeVariables {
     var variables: ComposeVariables = ComposeVariables(
       inheriting: ComposeVariables.names(in: JSON5Writer.line(document)) + [Self.nameVariable])
@@ -96,9 +102,10 @@ struct ComposeReader {
     return variables
   }
 
-  /// Fails, as Compose does, if a service has neither an image nor a build, or if a required variable is unset.
+  /// Fails, as Compose does, if a service has neither `image` nor `build`, or if a required variable (`${NAME:?}`) is
+  /// unset.
   ///
-  /// The lenient YAML parser turns many a typo into the first of these mistakes.
+  /// Orrery's YAML parser is lenient, so many a typo shows up only as a service without an image.
   private func check(_ document: JSON5Value, at path: String) throws(CommandFailure) {
     for (name, keys) in document[["services"]]?.children ?? []
     where keys[["image"]]?.scalar == nil && keys[["build"]] == nil {
@@ -110,7 +117,8 @@ struct ComposeReader {
     }
   }
 
-  /// Adds what Compose infers when it starts a project: its name, and the dependencies that `links` imply.
+  /// Returns a parsed Compose file with what Compose would infer added: the project's name, and a `depends_on` entry
+  /// for each of a service's `links`.
   private func asStarted(_ project: JSON5Value) -> JSON5Value {
     let given: String? = variables(of: project)[Self.nameVariable] ?? project[["name"]]?.scalar
     let name: String = (given ?? folder.fileName).lowercased().filter {
@@ -135,7 +143,8 @@ struct ComposeReader {
       .setting("name", to: .text(String(name.drop(while: "-_".contains))))
   }
 
-  /// Replaces the variables in all strings of a value, and spells each boolean `true` or `false`.
+  /// Returns part of a Compose file with `${NAME}` replaced in all strings, and the values of boolean keys such as
+  /// `tty: yes` turned into booleans.
   private static func resolving(
     _ value: JSON5Value, under key: String, with variables: ComposeVariables
   ) -> JSON5Value {
@@ -149,8 +158,10 @@ struct ComposeReader {
     return .flag(["true", "yes", "y", "on"].contains(text.lowercased()))
   }
 
-  /// Expands one entry of `ports`, which may be a range, to the long syntax; where Docker would pick a port, the
-  /// container's is used.
+  /// Expands one entry of a Compose service's `ports`, such as `8000-8002:80-82`, into an object in Compose's long
+  /// syntax for each port.
+  ///
+  /// Where Docker would pick a random host port, the container's port is used.
   private func ports(_ entry: JSON5Value, of service: String) throws(CommandFailure) -> [JSON5Value]
   {
     let fields: [String?] = [
@@ -175,7 +186,7 @@ struct ComposeReader {
     }
   }
 
-  /// Parses `80` or `8000-8002`.
+  /// Parses a port or a range of ports, such as `80` or `8000-8002`; returns nil for any other text.
   private static func portRange(_ text: Substring) -> ClosedRange<UInt16>? {
     let ends: [Substring] = text.split(
       separator: "-", maxSplits: 1, omittingEmptySubsequences: false)

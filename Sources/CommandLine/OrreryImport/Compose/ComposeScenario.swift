@@ -2,32 +2,38 @@ import Determinism
 import Terminal
 import Text
 
-/// The scenario that an import makes of a Compose project, which it can write as commented JSON5.
+/// A Compose project converted for simulation, from which `text(dated:)` writes the scenario file, Orrery's JSON5
+/// description of a cluster.
 package struct ComposeScenario {
-  /// The most replicas of a service that get host names, and the most such names in all.
+  /// The most container names of replicas, such as `shop-web-2`, that become host names in the simulation, both per
+  /// Compose service and in all.
   private static let mostHostNames: Int = 256
-  /// The bounds of `ready_within`, the time that services get to start.
+  /// The least and the most time that the generated scenario file allows all services for starting, in its option
+  /// `ready_within`.
   ///
   /// Images start slowly, but a service that never starts should not stall a run.
   private static let startupTimes: ClosedRange<Nanoseconds> =
     .seconds(120)...Nanoseconds.seconds(600)
-  /// The column at which the list of unconverted settings wraps, so that it fits 100 columns as a comment.
+  /// The column at which the generated file's opening comment, a list of unsupported Compose settings, wraps so that it
+  /// fits 100 columns.
   private static let commentWidth: Int = 94
 
   let project: ComposeProject
-  /// The services other than the test, each after those on which it depends.
+  /// The Compose services, except the one that runs the tests, each after those on which it depends.
   let servers: [ComposeService]
   let test: ComposeService?
-  /// Whether the image of some service is not on this machine yet.
+  /// Whether the container image of some Compose service was not found on this machine.
   package let lacksImages: Bool
 
   package var roleCount: Int { servers.count }
   package var testName: String? { test?.name }
-  /// Whether the test consists of the Antithesis test templates in the servers' images.
+  /// Whether no Compose service is the test, and the workload is the test commands that the servers ship for the
+  /// Antithesis testing platform.
   package var runsTemplatesOfRoles: Bool { test == nil && servers.contains(where: \.hasTemplates) }
 
-  /// The services that faults are injected into: all but one-shot jobs, and those that only hold Antithesis test
-  /// templates.
+  /// The Compose services that the simulation injects faults into, such as crashes.
+  ///
+  /// Left out are one-shot jobs, and services that only hold test commands for the Antithesis testing platform.
   private var victims: [ComposeService] {
     let lasting: [ComposeService] = servers.filter { !$0.isJob }
     let needed: [String] = servers.flatMap(\.dependencies).map(\.name)
@@ -40,8 +46,8 @@ package struct ComposeScenario {
 
   private var all: [ComposeService] { servers + [test].compactMap(\.self) }
 
-  /// The Compose settings that were not converted, under two headings: those that the project may need, and the
-  /// harmless ones.
+  /// The report of Compose settings that the simulation does not reproduce, under two headings: those that the project
+  /// may need, and the harmless ones.
   package var omissions: [(heading: String, lines: [String])] {
     var needed: [String] = lines(of: \.omissions)
     if let test, !test.hasTemplates {
@@ -63,15 +69,18 @@ package struct ComposeScenario {
     ].filter { !$1.isEmpty }.map { ($0, $1.map { PrintableText($0).description }) }
   }
 
-  /// Returns one line for each service that has entries in the given list of unconverted settings.
+  /// Returns a report line `service: a; b` for each Compose service whose `list` of settings that the simulation drops
+  /// is not empty.
   private func lines(of list: KeyPath<ComposeService, [String]>) -> [String] {
     all.filter { !$0[keyPath: list].isEmpty }.map {
       "\($0.name): \($0[keyPath: list].withoutRepeats.joined(separator: "; "))"
     }
   }
 
-  /// Returns the value of the option `not_carried_over`, which lists each unconverted setting with the services that
-  /// have it.
+  /// Returns a line such as `stop_signal (web, db)` for each Compose setting that the simulation drops although the
+  /// named services may need it.
+  ///
+  /// The lines go into the generated scenario file as `not_carried_over`, so that reports of failures can mention them.
   static func notCarriedOver(of services: [ComposeService]) -> [JSON5Value] {
     services.flatMap(\.omissions).withoutRepeats.map { omission in
       let names: [String] = services.filter { $0.omissions.contains(omission) }.map(\.name)
@@ -79,9 +88,10 @@ package struct ComposeScenario {
     }
   }
 
-  /// Returns the value of the option `hostnames`, which maps the container name of each replica to its node.
+  /// Returns the generated scenario file's `hostnames`, which map each replica's container name, such as `shop-web-2`,
+  /// to its simulated machine.
   ///
-  /// An alias would not do, since it stands for all replicas of a service.
+  /// The file's `aliases` would not do, since an alias stands for all replicas of a service.
   static func replicaNames(of servers: [ComposeService]) -> JSON5Value {
     let nodes: [[String]] = servers.flatMap { service in
       (1...min(service.replicas, Self.mostHostNames)).map {
@@ -99,7 +109,8 @@ package struct ComposeScenario {
     return .object(of: Array(free.prefix(Self.mostHostNames)))
   }
 
-  /// The text of the options that only some projects need, each with a comment before it and a line break after it.
+  /// The JSON5 text of the options `not_carried_over` and `hostnames` for the generated scenario file, each below a
+  /// comment; an empty one is left out.
   private var furtherOptions: String {
     let options: [(comment: String, key: String, value: JSON5Value)] = [
       ("Findings recall these.", "not_carried_over", .list(Self.notCarriedOver(of: all))),
@@ -113,7 +124,8 @@ package struct ComposeScenario {
     }.joined()
   }
 
-  /// Returns the text of the scenario file; `day` is the date on the nodes' clocks.
+  /// Returns the commented JSON5 scenario file that runs the Compose services under faults; `day` is the date on the
+  /// simulated machines' clocks.
   package func text(dated day: String) -> String {
     let name: String = String(
       project.name.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "-" })
@@ -164,7 +176,8 @@ package struct ComposeScenario {
       """
   }
 
-  /// The text of the scenario's key `clients`: the test service, or a client that only waits.
+  /// The JSON5 text of `clients` in the generated scenario file, which names the test program: the Compose test
+  /// service, or else a `sleep`.
   private var clients: String {
     guard !runsTemplatesOfRoles else {
       return """

@@ -1,9 +1,10 @@
 import Terminal
 import Text
 
-/// What the command line chooses of a Compose project: its test, its profiles and its variables.
+/// The command-line options for importing a Compose project: which service is the test, which profiles are active, and
+/// which `.env` files apply.
 package struct ComposeSelection {
-  /// The service that `--exit-code-from` names as the test.
+  /// The Compose service that runs the tests, as `--exit-code-from` names it; nil without that option.
   let test: String?
   let profiles: [String]
   /// The files that replace `.env`, relative to the working directory.
@@ -15,7 +16,8 @@ package struct ComposeSelection {
     self.variableFiles = variableFiles
   }
 
-  /// Refuses a profile that no service has, since Compose would silently ignore the typo.
+  /// Throws if the command line names a profile that no service of the Compose file has, since Compose would silently
+  /// ignore the typo.
   func requireProfiles(in document: JSON5Value, for caller: ImportCaller) throws(CommandFailure) {
     let known: [String] = (document[["services"]]?.children ?? []).flatMap {
       $0.value[["profiles"]]?.scalars ?? []
@@ -30,12 +32,13 @@ package struct ComposeSelection {
       code: .usage)
   }
 
-  /// Returns the chosen profiles together with those of the test service.
+  /// Returns the Compose profiles to activate: those named on the command line, and those of the service that runs the
+  /// tests.
   func activeProfiles(in document: JSON5Value) -> [String] {
     profiles + (document[["services", test ?? "", "profiles"]]?.scalars ?? [])
   }
 
-  /// Returns a project without the services whose profiles are all inactive.
+  /// Returns a parsed Compose file without the services whose profiles are all inactive.
   func applied(to document: JSON5Value) -> JSON5Value {
     guard !profiles.contains("*"), let services = document[["services"]] else { return document }
     let active: [String] = activeProfiles(in: document)

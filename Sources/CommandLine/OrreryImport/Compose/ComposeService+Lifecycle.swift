@@ -3,21 +3,27 @@ import OrreryImages
 import Supervisor
 import Text
 
-/// Converts the keys that say how a service starts, restarts, stops and publishes its ports.
+/// Converts a Compose service's dependencies, health check, restart policy and ports into their equivalents in Orrery's
+/// scenario file.
 extension ComposeService {
   /// Docker's default for the retries of a health check.
   private static let defaultRetries: Int64 = 3
-  /// The most retries that count towards `startupTime`, which keeps that sum from overflowing.
+  /// The cap on a health check's `retries` when `startupTime` multiplies them by its interval, which keeps the product
+  /// from overflowing.
   private static let mostRetries: Int64 = 1_000
-  /// The highest `max_attempts` that a scenario accepts.
+  /// The highest limit on restarts (Compose's `restart_policy.max_attempts`) that Orrery's scenario file accepts.
   private static let mostRestarts: Int = 1_000_000
   /// The cap on a duration from the Compose file, an hour, which keeps sums of durations from overflowing.
   private static let longestMilliseconds: Double = 3_600_000
 
-  /// The longest time between two health checks; a longer one would only delay each recovery.
+  /// The cap on a Compose health check's `interval` in the simulation; a longer one would only delay noticing that a
+  /// service is ready again.
   private static let longestInterval: Nanoseconds = .seconds(5)
 
-  /// Whether the service runs once to completion, as a migration does; valid after `convertReadiness`.
+  /// Whether the service runs once and exits, as a migration does, judged by another's `service_completed_successfully`
+  /// condition on it.
+  ///
+  /// It is valid only after `convertReadiness`.
   var isJob: Bool { keys[["ready", "exit"]] != nil }
 
   /// The time for which Compose would let the service's health check fail before it gives up.
@@ -29,7 +35,8 @@ extension ComposeService {
       * min(max(retries, 0), Self.mostRetries)
   }
 
-  /// Converts `depends_on` and `healthcheck` into the keys `after`, `after_start` and `ready`.
+  /// Converts Compose's `depends_on` and `healthcheck` into the start order (`after`, `after_start`) and readiness
+  /// check (`ready`) of Orrery's scenario file.
   mutating func convertReadiness(among all: [ComposeService]) {
     let present: [(name: String, condition: String)] = dependencies.filter {
       all.map(\.name).contains($0.name)
@@ -65,7 +72,8 @@ extension ComposeService {
 
   var restartDelay: Nanoseconds? { duration(at: ["deploy", "restart_policy", "delay"]) }
 
-  /// Converts the restart policy; as in Compose, `deploy.restart_policy` replaces `restart`.
+  /// Converts Compose's `restart`, or `deploy.restart_policy` which overrides it, into the service's restart options in
+  /// Orrery's scenario file.
   mutating func convertRestarts() {
     let short: [String] = (resolved[["restart"]]?.scalar ?? "").split(separator: ":").map(
       String.init)
@@ -89,7 +97,9 @@ extension ComposeService {
     set("restart_policy", fields.isEmpty ? nil : .object(of: fields))
   }
 
-  /// Converts `stop_grace_period`, and the TCP ports that are published under a fixed number.
+  /// Converts Compose's `stop_grace_period` and `ports` into `stop_grace` and `publish` in Orrery's scenario file.
+  ///
+  /// UDP ports and random host ports are dropped, and reported as harmless.
   mutating func convertRunning() {
     set("stop_grace", duration(at: ["stop_grace_period"]).map(JSON5Value.duration))
     var published: [String] = []
@@ -106,7 +116,8 @@ extension ComposeService {
     set("publish", all: published)
   }
 
-  /// Reads a duration in Go's notation, such as `1m30s`, from a key of the service, and limits it to an hour.
+  /// Returns the duration, such as `1m30s`, at a path of keys in the Compose service, capped at an hour; nil if it is
+  /// not set.
   private func duration(at path: [String]) -> Nanoseconds? {
     let units: [Substring: Double] = ["h": 3_600_000, "m": 60_000, "s": 1_000, "ms": 1]
     return resolved[path]?.scalar.map { text in

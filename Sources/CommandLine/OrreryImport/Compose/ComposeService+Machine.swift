@@ -1,23 +1,27 @@
 import Text
 
-/// Converts a service's limits on memory, processors and open files, and its keys `init`, `stdin_open` and `tty`.
+/// Converts a Compose service's limits on memory, processors and open files, and its `init`, `stdin_open` and `tty`,
+/// into options in Orrery's scenario file.
 extension ComposeService {
   /// The number of bytes in a MiB.
   private static let bytesPerMebibyte: Double = 1_048_576
-  /// The most memory that a scenario can give a node, 1 TiB.
+  /// The most memory that Orrery can give a simulated machine, in MiB (1 TiB); a higher Compose limit is lowered to
+  /// this.
   private static let mostMebibytes: Double = 1_048_576
-  /// The most processors that a scenario can give a node.
+  /// The most processors that Orrery can give a simulated machine; a higher Compose limit is lowered to this.
   private static let mostProcessors: Double = 64
-  /// The lowest limit on open files that a scenario accepts.
+  /// The lowest limit on open files that a simulated machine can have; a lower `ulimits.nofile` in the Compose file is
+  /// raised to this.
   private static let fewestDescriptors: Int = 16
   /// Docker's default for `cpu_period`, of which `cpu_quota` is a share.
   private static let defaultPeriodMicroseconds: Double = 100_000
 
-  /// The memory in MiB of a service that sets no limit.
+  /// The memory in MiB of the simulated machine for a Compose service that sets no memory limit.
   ///
   /// Runtimes size their heaps by the machine's memory, so this cannot be huge.
   static let usualMemory: Int = 8_192
-  /// The highest limit on open files, which is systemd's hard limit; a run takes less if Orrery's own is lower.
+  /// The cap on a Compose service's `ulimits.nofile`, which is systemd's hard limit; a simulated machine gets less if
+  /// the Orrery process's own limit is lower.
   private static let mostDescriptors: Int = 524_288
 
   mutating func convertMachine() {
@@ -53,7 +57,8 @@ extension ComposeService {
     }
   }
 
-  /// Reads a limit as a positive number; returns nil for zero or less, which mean that there is no limit.
+  /// Parses a Compose limit such as `cpus: 1.5`; returns nil if it is unset, or zero or less, which mean that there is
+  /// no limit.
   private func number(_ value: JSON5Value?) -> Double? {
     value?.scalar.flatMap { Double($0) }.flatMap { $0 > 0 ? $0 : nil }
   }

@@ -3,11 +3,13 @@ import OrreryLinux
 import Supervisor
 import Text
 
-/// Converts a service's mounts: volumes become its disk or shared volumes, and bind mounts, secrets and configs become
-/// copies.
+/// Converts a Compose service's mounts for Orrery's scenario file.
+///
+/// Volumes become folders on the simulated machine's disk, or volumes that machines share. Bind mounts, secrets and
+/// configs become copies of the host's files.
 extension ComposeService {
-  /// A service's mounts while they are sorted into the scenario's keys `disk`, `volumes`, `tmpfs`, `read_only` and
-  /// `files`.
+  /// A Compose service's mounts, grouped by the key that will list them in the generated scenario file: `disk`,
+  /// `volumes`, `tmpfs`, `read_only` or `files`.
   private struct Layout {
     var disk: [String] = []
     var volumes: [String] = []
@@ -16,7 +18,8 @@ extension ComposeService {
     var files: JSON5Value = .object(of: [])
   }
 
-  /// The files and folders that are copied into the service's nodes, with absolute paths on the host.
+  /// The host files and folders that the Compose service mounts and Orrery copies into its simulated machines, each
+  /// with its target and absolute host path.
   var placements: [NodeLayout.Placement] {
     var converted: ComposeService = self
     converted.convertMounts(among: [self])
@@ -32,7 +35,8 @@ extension ComposeService {
     }
   }
 
-  /// Returns the service's own mounts, and those from `volumes_from` at other targets.
+  /// Returns the Compose service's mounts, including those that it inherits through `volumes_from` at paths where it
+  /// has none of its own.
   ///
   /// The services in `all` must not depend on each other in a cycle.
   func mounts(among all: [ComposeService]) -> [ComposeMount] {
@@ -106,8 +110,8 @@ extension ComposeService {
     if !mount.isCopied || !mount.isFile && !mount.isReadOnly { layout.disk.append(mount.target) }
   }
 
-  /// Records each way in which a simulated mount will differ from Docker's, for the list of settings that are not
-  /// carried over.
+  /// Adds a warning for each way in which a mount will behave differently in the simulation than under Docker, such as
+  /// an ignored `nocopy`.
   private mutating func noteDifferences(of mount: ComposeMount, in sharing: ComposeSharing) {
     if mount.kind == "bind", !mount.isCopied {
       // Docker too makes an empty folder, which is all that a server needs for its data.
@@ -129,9 +133,11 @@ extension ComposeService {
     }
   }
 
-  /// Puts the folder of a copied file on the node's own disk if it lies within a tmpfs or a shared volume.
+  /// Handles a host file or folder that is mounted inside a tmpfs or shared volume, by putting its folder on the
+  /// simulated machine's own disk.
   ///
-  /// Otherwise the tmpfs would hide the copy, and the shared volume would show it to other nodes.
+  /// Orrery copies such a file instead of mounting it, so the tmpfs would otherwise hide it, and the shared volume
+  /// would show it to other machines.
   private mutating func uncoverFiles(of layout: inout Layout) {
     let usual = { (path: String) -> String in path.replacing(/^\/var\/run(?=\/|$)/, with: "/run") }
     let shared: [String] = layout.volumes.map { String($0.split(separator: ":")[1]) }
@@ -152,8 +158,10 @@ extension ComposeService {
     }
   }
 
-  /// Warns of each file that only this service mounts into a shared volume, since in the simulation other nodes will
-  /// see it too.
+  /// Adds a warning for each host file that this Compose service mounts inside a shared volume and the volume's other
+  /// users do not.
+  ///
+  /// Docker hides such a file from the other containers, but in the simulation they see it.
   private mutating func noteFiles(of layout: Layout, in sharing: ComposeSharing) {
     let mounts: [ComposeMount] = sharing.mounts(of: name)
     for (path, _) in layout.files.children {
@@ -173,8 +181,9 @@ extension ComposeService {
     }
   }
 
-  /// The host paths of the secrets that are mounted outside `/run/secrets`, which the scenario must list to have them
-  /// masked.
+  /// The host paths of the Compose secrets that the service mounts outside `/run/secrets`.
+  ///
+  /// The generated scenario file must list them, as `secret_files`, for Orrery to mask their contents in its output.
   private var relocatedSecrets: [String] {
     (resolved[["secrets"]]?.children ?? []).compactMap { (_, use) -> String? in
       guard let target = use[["target"]]?.scalar, target.hasPrefix("/"),
@@ -185,7 +194,10 @@ extension ComposeService {
     }
   }
 
-  /// Adds the service's `secrets` or `configs`, as `key` says, to its files; relative targets lie below `folder`.
+  /// Adds the Compose service's `secrets` or `configs`, as `key` says, to the files that are copied into its simulated
+  /// machines.
+  ///
+  /// A relative target path lies below `folder`.
   private mutating func add(_ key: String, below folder: String, to layout: inout Layout) {
     for (_, use) in resolved[[key]]?.children ?? [] {
       let name: String = (use[["source"]] ?? use).scalar ?? ""
@@ -206,10 +218,11 @@ extension ComposeService {
     }
   }
 
-  /// Returns the text of a secret or config that comes from a variable or is written inline.
+  /// Returns the text to write into the generated scenario file for a Compose secret or config that is defined by
+  /// `environment` or `content`.
   ///
-  /// The text keeps its references to variables. For a secret whose value is written out in the file, the result is
-  /// nil.
+  /// References such as `${NAME}` stay in the text. The result is nil for a secret whose value is written out in the
+  /// Compose file.
   private func content(of name: String, among key: String) -> String? {
     if let variable = project.resolved[[key, name, "environment"]]?.scalar {
       return "${\(variable)?}"

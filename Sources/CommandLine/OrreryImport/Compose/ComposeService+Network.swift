@@ -1,13 +1,15 @@
 import Text
 
-/// Converts a service's host names, its `extra_hosts`, and its use of another service's network.
+/// Converts a Compose service's host names, `extra_hosts` and `network_mode` into their equivalents in Orrery's
+/// scenario file.
 extension ComposeService {
   /// The service whose network this one shares through `network_mode`; nil if it has its own.
   var networkOwner: String? {
     resolved[["network_mode"]]?.scalar.flatMap { $0.contains(":") ? project.service(in: $0) : nil }
   }
 
-  /// The full names of the service's networks, each of which is also a DNS domain.
+  /// The names of the Compose networks that the service joins, such as `shop_default`, each of which is also a DNS
+  /// domain.
   private var domains: [String] {
     guard let prefix = project.resolved[["name"]]?.scalar, networkOwner == nil else { return [] }
     let keys: [String] = (resolved[["networks"]]?.children ?? []).map { $0.value.scalar ?? $0.step }
@@ -16,15 +18,16 @@ extension ComposeService {
     }
   }
 
-  /// Returns the host names that Compose generates for a replica, counted from 1; none if the service sets
-  /// `container_name`.
+  /// Returns the host names that Compose generates for a replica, counted from 1, such as `shop-web-2`; none if the
+  /// service sets `container_name`.
   func containerNames(ofReplica number: Int) -> [String] {
     guard !domains.isEmpty, resolved[["container_name"]] == nil else { return [] }
     let own: String = "\(project.name)-\(name)-\(number)"
     return ([own] + qualifying([own])).filter(Self.isHostName)
   }
 
-  /// Returns each name with each of the service's domains appended.
+  /// Returns each host name with each of the service's Compose networks appended as a domain, such as
+  /// `web.shop_default` for `web`.
   private func qualifying(_ names: [String]) -> [String] {
     domains.flatMap { domain in names.map { "\($0).\(domain)" } }
   }
@@ -69,7 +72,8 @@ extension ComposeService {
     set("aliases", all: names.filter { (isTest || $0 != role) && $0 != own && !Self.isTaken($0) })
   }
 
-  /// Converts `extra_hosts`, which is an object or a list of `NAME=ADDRESS` or `NAME:ADDRESS`.
+  /// Converts Compose's `extra_hosts`, an object or a list of `NAME=ADDRESS` or `NAME:ADDRESS`, into a map from name to
+  /// address in Orrery's scenario file.
   private mutating func convert(hosts: JSON5Value?) {
     let isList: Bool = if case .array = hosts?.kind { true } else { false }
     let entries: [String] = (hosts?.children ?? []).flatMap { step, value in

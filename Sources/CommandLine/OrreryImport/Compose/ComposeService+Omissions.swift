@@ -1,8 +1,10 @@
 import Text
 
-/// Reports the keys of a service that the import does not convert, as warnings or as reasons to refuse the project.
+/// Reports the keys of a Compose service that the simulation cannot reproduce, as warnings or as errors that stop the
+/// import.
 extension ComposeService {
-  /// The keys of a service that the import converts, or that mean nothing to a running container.
+  /// The keys of a Compose service that need no warning, because Orrery reproduces them or they mean nothing to a
+  /// running container.
   private static let understood: [Substring] = """
     image build pull_policy profiles command entrypoint environment env_file user working_dir volumes secrets configs
     scale depends_on healthcheck restart stop_signal stop_grace_period ports expose hostname container_name networks
@@ -11,7 +13,9 @@ extension ComposeService {
     deploy.resources.limits deploy.resources.limits.memory deploy.resources.limits.cpus ulimits.nofile aliases
     """.split(whereSeparator: \.isWhitespace)
 
-  /// The keys that are safe to drop, since they only describe or restrict a container, or grant what every node has.
+  /// The keys of a Compose service that Orrery ignores and reports as harmless.
+  ///
+  /// They only describe or restrict a container, or grant what every simulated machine has.
   private static let harmless: [Substring] = """
     logging labels label_file annotations platform attach develop tty read_only cap_drop security_opt group_add
     userns_mode isolation shm_size storage_opt mem_reservation mem_swappiness memswap_limit oom_kill_disable
@@ -20,13 +24,14 @@ extension ComposeService {
     deploy.rollback_config deploy.resources.reservations deploy.resources.limits.pids ulimits.nproc ulimits.core
     """.split(whereSeparator: \.isWhitespace)
 
-  /// Records a Compose setting that the scenario will lack, as harmless or as one that the project may need.
+  /// Adds `what`, a Compose setting that the simulation will not reproduce, to the warnings for the user, as harmless
+  /// or as possibly needed.
   mutating func omit(_ what: String, isHarmless: Bool) {
     if isHarmless { harmlessOmissions.append(what) } else { omissions.append(what) }
   }
 
-  /// Records the service's requests for access to the host as reasons to refuse it, and its unconverted keys as
-  /// omissions.
+  /// Records an error for each request of the Compose service for access to the host, such as `privileged`, and a
+  /// warning for each key that Orrery ignores.
   mutating func listTheRest() {
     if resolved[["privileged"]]?.scalar == "true" { refusals.append("privileged") }
     if resolved[["use_api_socket"]]?.scalar == "true" { refusals.append("the Docker socket") }
@@ -49,7 +54,8 @@ extension ComposeService {
     }
   }
 
-  /// Returns the keys of a section that are neither false nor empty, without extensions (`x-…`).
+  /// Returns the keys of a mapping in a Compose file, such as `deploy`, whose values are neither false nor empty,
+  /// without extensions (`x-…`).
   private static func stated(in section: JSON5Value?) -> [String] {
     (section?.children ?? []).filter { key, value in
       !key.hasPrefix("x-") && (value.scalar ?? "false" != "false" || !value.children.isEmpty)

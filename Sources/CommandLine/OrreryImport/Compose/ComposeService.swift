@@ -3,29 +3,35 @@ import Supervisor
 import Terminal
 import Text
 
-/// One service of a Compose project, and its conversion into a scenario's role, a group of nodes that run the same
-/// program.
+/// One service of a Compose file, and its conversion into an entry of Orrery's scenario file, which runs each replica
+/// on a simulated machine.
 struct ComposeService {
-  /// The names by which a service counts as the project's test; `sut` is the convention of Docker Hub.
+  /// The names that mark a Compose service as the one that runs the project's tests; `sut` is the convention of Docker
+  /// Hub.
   static let usualTestNames: [String] = ["test", "tests", "sut"]
 
   let name: String
   let project: ComposeProject
-  /// The service's part of `ComposeProject.resolved`, where variables have their values.
+  /// The service's definition in the Compose file as JSON, with references such as `${NAME}` replaced by their values.
   let resolved: JSON5Value
-  /// The service's part of `ComposeProject.written`, where variables are still references.
+  /// The service's definition in the Compose file as JSON, with references such as `${NAME}` left in.
   let written: JSON5Value
-  /// The service's entry under `programs` in the scenario, as a JSON object that `convert` fills.
+  /// The result of `convert`: the JSON object that describes this service (image, command, mounts and so on) under
+  /// `programs` in Orrery's scenario file.
   var keys: JSON5Value = .object(of: [])
-  /// The service's Compose settings that were not converted, although the project may need them.
+  /// Descriptions, for a warning, of the service's Compose settings that the simulation does not reproduce although the
+  /// project may need them.
   var omissions: [String] = []
-  /// The service's Compose settings that were not converted, and that the project can do without.
+  /// Descriptions of the service's Compose settings that the simulation does not reproduce and the project can do
+  /// without, such as `logging`.
   var harmlessOmissions: [String] = []
-  /// The things that the service asks for and no simulated node can have, such as a device of the host.
+  /// What the Compose service asks for and no simulated machine can have, such as a host device; any entry is an error
+  /// if the service is to run in its image.
   var refusals: [String] = []
-  /// Whether the service's image or mounts contain Antithesis test templates.
+  /// Whether the service's image or mounts contain test templates, the folders of test commands that the Antithesis
+  /// testing platform runs.
   var hasTemplates: Bool = false
-  /// The volumes that the service's image declares; nil if the image is not on this machine.
+  /// The paths that the service's image declares with `VOLUME`; nil if the image is not on this machine.
   var imageVolumes: [String]?
 
   init(_ name: String, of project: ComposeProject) {
@@ -34,8 +40,9 @@ struct ComposeService {
     written = project.written[["services", name]] ?? resolved
   }
 
-  /// Returns the name of a service's role (its group of nodes) in the scenario: lower case, beginning with a letter,
-  /// and not reserved.
+  /// Returns the name that a Compose service gets in Orrery's scenario file, such as `my-db` for `My.DB`.
+  ///
+  /// It is in lower case, and gets the prefix `service-` if it would be reserved or not begin with a letter.
   static func role(of name: String) -> String {
     let plain: String = String(
       name.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) || $0 == "_" ? $0 : "-" })
@@ -44,7 +51,8 @@ struct ComposeService {
     return isFree ? plain : "service-" + plain
   }
 
-  /// Whether a host name is reserved: `localhost`, or the name of a node such as `n1`.
+  /// Whether a host name is reserved in the simulation: `localhost`, or `n1`, `n2` and so on, which name the simulated
+  /// machines.
   static func isTaken(_ name: String) -> Bool {
     name == "localhost" || name.first == "n" && Int(name.dropFirst()) != nil
   }
@@ -67,20 +75,23 @@ struct ComposeService {
       + implied.filter { !stated.map(\.name).contains($0) }.map { ($0, "service_started") }
   }
 
-  /// Sets a key of the service's entry in the scenario, unless the value is nil.
+  /// Sets a key, such as `image`, in the JSON object that describes this service in the generated scenario file; does
+  /// nothing if `value` is nil.
   mutating func set(_ key: String, _ value: JSON5Value?) {
     if let value { keys = keys.setting(key, to: value) }
   }
 
-  /// Sets a key of the service's entry in the scenario to a list without duplicates, unless the list is empty.
+  /// Sets a key, such as `aliases`, in this service's JSON object in the generated scenario file to `texts` without
+  /// duplicates; does nothing if there are none.
   mutating func set(_ key: String, all texts: [String]) {
     let unique: [String] = texts.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
     set(key, texts.isEmpty ? nil : .list(unique.map(JSON5Value.text)))
   }
 
-  /// Converts the service into its scenario entry `keys`, and records what is dropped or refused.
+  /// Converts the Compose service into `keys`, its description in Orrery's scenario file, and records the Compose
+  /// settings that cannot be simulated.
   ///
-  /// `reference` is how the scenario names the image.
+  /// `reference` is the image name to write there, such as `redis:7` or `./images.tar:redis:7`.
   mutating func convert(from reference: String, among all: [ComposeService], isTest: Bool) {
     set("image", .text(reference))
     if reference == image { set("pull_policy", pullPolicy.map(JSON5Value.text)) }
@@ -118,8 +129,9 @@ struct ComposeService {
     listTheRest()
   }
 
-  /// The service's `pull_policy` in the scenario; an image that any service builds is pulled only if the project
-  /// demands that.
+  /// The `pull_policy` to write into Orrery's scenario file for this Compose service; nil for the default.
+  ///
+  /// An image that any service builds is pulled only if the Compose file demands that.
   private var pullPolicy: String? {
     var own: String? = resolved[["pull_policy"]]?.scalar.flatMap { $0.isEmpty ? nil : $0 }
     if own == "refresh", let age = resolved[["pull_refresh_after"]]?.scalar { own = "every_" + age }
@@ -154,10 +166,11 @@ struct ComposeService {
     }
   }
 
-  /// Returns the words of `command` or `entrypoint`, or nil if the service does not set that key.
+  /// Returns the Compose service's `command` or `entrypoint`, as `key` says, as a list of arguments; nil if it is not
+  /// set.
   ///
-  /// Compose's own splitting is used if the command has no variables. Otherwise it is split here, with its references
-  /// whole.
+  /// Compose's own splitting is used if the command has no variables. Otherwise it is split here, so that each
+  /// `${NAME}` stays unexpanded.
   private mutating func words(of key: String) -> [String]? {
     guard let own = written[[key]], own.kind != .null else { return nil }
     guard let line = own.scalar else { return own.scalars.map { project.concealing($0) } }
@@ -190,7 +203,8 @@ struct ComposeService {
     return words
   }
 
-  /// Converts `environment` and `env_file`, and keeps their variables as references.
+  /// Converts Compose's `environment` and `env_file` into `env` and `env_file` in Orrery's scenario file, leaving
+  /// references such as `${NAME}` unexpanded.
   private mutating func convertEnvironment() {
     let isList: Bool = if case .array = written[["environment"]]?.kind { true } else { false }
     var environment: JSON5Value = .object(of: [])

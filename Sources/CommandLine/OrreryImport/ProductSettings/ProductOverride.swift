@@ -1,16 +1,20 @@
 import Scenarios
 import Text
 
-/// An override on the command line that uses a real product's name for a setting: `acks=1`, or
-/// `settings.kafka-producer.acks=1`.
+/// A command-line argument that changes one setting of real software, such as Kafka, under that software's own name for
+/// it.
+///
+/// Examples are `acks=1` and its long form `settings.kafka-producer.acks=1`.
 struct ProductOverride {
   let product: RealProduct
   let value: ProductValue
   private let source: SourceText
 
-  /// Finds the product that an override is for, and prefers those in `stated`, which have a section in the scenario.
+  /// Finds the software that a command-line `name=value` configures, such as Kafka's producer for `acks=1`.
   ///
-  /// Returns nil if the override is for one of the scenario's own keys, or for a parameter in its `axes`.
+  /// If several have that setting, those in `stated` win: the ones listed under `settings` in the scenario file
+  /// `document`. Returns nil if the name is one of Orrery's own options, or a parameter that the file declares under
+  /// `axes`.
   init?(
     _ override: ScenarioSetting, of document: JSON5Value, for protocolName: String,
     preferring stated: [String]
@@ -63,10 +67,10 @@ struct ProductOverride {
       isOverride: true)
   }
 
-  /// Translates the override into overrides of the scenario's own keys, for a scenario that has no section for the
-  /// product.
+  /// Rewrites this argument as arguments in Orrery's own option names, such as `acks=1` as `clients.acks=leader`.
   ///
-  /// None of the product's defaults apply then.
+  /// This is for a scenario file that does not list the software under `settings`, so none of the software's defaults
+  /// apply.
   func inOwnKeys(of document: JSON5Value, for protocolName: String) throws(ScenarioError)
     -> [ScenarioSetting]
   {

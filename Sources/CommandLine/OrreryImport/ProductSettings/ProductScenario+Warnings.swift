@@ -1,14 +1,18 @@
 import Text
 
 extension ProductScenario {
-  /// Returns the settings in a product's section that Orrery does not model, except those that another product has read
-  /// from the same file.
+  /// Returns the settings that the user gave for one piece of software, such as Kafka's producer, and that the
+  /// simulation ignores.
+  ///
+  /// A line is left out if it was applied to other software that is configured from the same file, such as Kafka's
+  /// consumer.
   package func unmodelled(in translation: Translation) -> [ProductValue] {
     let used: [SourceSpan] = sections.flatMap(\.translation.entries).compactMap(\.value?.span)
     return translation.unmodelled.filter { !used.contains($0.span) }
   }
 
-  /// All warnings and notes about how the products' settings were read, one for each line of output.
+  /// The lines to print about the user's Kafka, PostgreSQL or similar settings that were ignored, approximated or
+  /// replaced by another value.
   package var warnings: [String] {
     let general: [String] = sections.flatMap { product, translation in
       let names: [String] = unmodelled(in: translation).filter {
@@ -29,7 +33,10 @@ extension ProductScenario {
     return general + unapplied + replacements
   }
 
-  /// A warning for each name that looks like a modelled setting but is not applied, or not applied everywhere.
+  /// A warning for each of the user's settings that looks like one that Orrery simulates, but takes no effect or only
+  /// part of it.
+  ///
+  /// Examples are a misspelled name, and a value on which two Compose services disagree.
   package var unapplied: [String] {
     let mistakes: [String] = sections.flatMap { product, translation in
       unmodelled(in: translation).compactMap { value in
@@ -46,8 +53,8 @@ extension ProductScenario {
     "\(value.location): warning: \(value.nameAsWritten) is not applied: \(reason)"
   }
 
-  /// Returns a hint at what the user meant by a setting that a product does not model; nil if it resembles no modelled
-  /// one.
+  /// Returns a hint such as `did you mean "acks"?` for a setting that the simulation ignores; nil if it resembles no
+  /// supported one.
   private func likelyMistake(about value: ProductValue, in product: RealProduct) -> String? {
     let likenesses: [(owner: String, name: String)] = sections.compactMap { owner, translation in
       Resemblance(among: translation.entries.flatMap(\.names)).name(like: value.name).map {
@@ -65,7 +72,10 @@ extension ProductScenario {
     return likenesses.first.map { "did you mean \"\($0.name)\" of \($0.owner)?" }
   }
 
-  /// Warnings about settings that belong to one product but stand in a file that only another product's section lists.
+  /// Warnings about settings that are missed because the scenario file lists their configuration file under other
+  /// software only.
+  ///
+  /// An example is a Compose file that sets `KAFKA_NUM_PARTITIONS` but is listed only in `settings.postgresql.files`.
   private var unlisted: [String] {
     zip(sections, deployments).flatMap { section, own in
       let names: [String] = section.translation.entries.flatMap(\.names)

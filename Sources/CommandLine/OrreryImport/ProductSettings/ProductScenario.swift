@@ -2,40 +2,48 @@ package import Scenarios
 package import SystemKit
 package import Text
 
-/// A scenario in which the settings of real products, such as Kafka's `acks`, have been translated into Orrery's own
-/// keys.
+/// A scenario file (the description of a simulation) with the settings of real software rewritten as Orrery's own
+/// options.
 ///
-/// Runs see only the result, so a capsule, the file that replays a run, needs none of the product's files.
+/// Under `settings`, the file has a section for each product, such as `"kafka-producer": { acks: 1 }`, which becomes
+/// `clients.acks: "leader"`. A section may also list configuration files, such as `postgresql.conf`.
+///
+/// Runs see only the result, so a capsule, the file that replays a run, needs none of those configuration files.
 package struct ProductScenario: Sendable {
-  /// Reads a configuration file by its path; the second argument is where the path was written, for an error to
-  /// underline.
+  /// Reads a configuration file, such as `postgresql.conf`, by its path; the second argument is where the user wrote
+  /// that path, for an error to underline.
   package typealias FileReader = (String, ProductValue) throws(ScenarioError) -> SourceText
 
-  /// The scenario's top-level key that holds one section for each product.
+  /// The top-level key of a scenario file under which real software is configured, as in `settings: { kafka: { … } }`.
   package static let key: String = "settings"
-  /// The key within a product's section that lists its configuration files.
+  /// The key by which a scenario file lists real configuration files, as in
+  /// `settings: { postgresql: { files: ["postgresql.conf"] } }`.
   package static let filesKey: String = "files"
 
-  /// Each product that has a section in the scenario's `settings`, with the translation of its settings.
+  /// Each piece of software, such as Kafka, that the scenario file configures under `settings`, with the simulator
+  /// options derived for it.
   package private(set) var sections: [(product: RealProduct, translation: Translation)] = []
-  /// The translated scenario, which has only Orrery's own keys.
+  /// The scenario file's JSON, with its `settings` object (of Kafka, PostgreSQL and so on) replaced by the equivalent
+  /// simulator options.
   private(set) var document: JSON5Value
-  /// The overrides from the command line that are yet to be applied to `document`.
+  /// The command line's `name=value` arguments, in Orrery's own option names, that are yet to be applied to `document`.
   private(set) var overrides: [ScenarioSetting] = []
-  /// The command-line overrides that use a product's names for its settings, and that the translation has already
-  /// applied.
+  /// The command-line arguments in real software's own terms, such as Kafka's `acks=1`, whose effect `document` already
+  /// includes.
   private var applied: [ScenarioSetting] = []
-  /// A note for each value that another setting has replaced.
+  /// A message for each value that the user gave in two places, such as `postgresql.conf` and the scenario file, saying
+  /// which one won.
   private(set) var replacements: [String] = []
-  /// For each product's section, the deployment files that it lists, and the warnings about settings in them that do
-  /// not apply.
+  /// For each entry of `sections`, the Compose, Kubernetes, Spring and `.env` files listed for it, with warnings about
+  /// their settings that take no effect.
   private(set) var deployments: [(files: DeploymentFiles, warnings: [String])] = []
   let source: SourceText
   private let protocolName: String
 
-  /// Translates the products' settings in a parsed scenario into Orrery's own keys.
+  /// Rewrites the `settings` of a parsed scenario file, such as Kafka's `acks`, as the equivalent simulator options.
   ///
-  /// The order of precedence is: overrides, the product's section, its configuration files, its defaults.
+  /// A command-line argument wins over a value in the scenario file's `settings`, that over a listed configuration file
+  /// such as `postgresql.conf`, and that over the software's default.
   package init(
     _ written: JSON5Value, of source: SourceText, overrides all: [ScenarioSetting],
     resolving resolve: ScenarioReader.Resolve, reading read: FileReader
@@ -74,12 +82,14 @@ package struct ProductScenario: Sendable {
     }
   }
 
-  /// Decodes the translated document, with the remaining overrides, into a scenario.
+  /// Returns the runnable `Scenario`, decoded from the rewritten scenario file and the remaining command-line
+  /// arguments.
   package func scenario() throws(ScenarioError) -> Scenario {
     try Scenario(document, in: source, settings: overrides, applied: applied)
   }
 
-  /// Returns an error that suggests a product's setting if an unknown override resembles one; otherwise nil.
+  /// Returns a "did you mean" error if the command-line argument that caused `error` resembles a setting of Kafka or
+  /// another of `products`; otherwise nil.
   private func misspelling(among products: [RealProduct], behind error: ScenarioError)
     -> ScenarioError?
   {
@@ -90,8 +100,9 @@ package struct ProductScenario: Sendable {
     return override.failure("\(override.name) is not a modelled setting", hint: hint)
   }
 
-  /// Applies the integer overrides below `system` early, since translations read such counts, for example to size a
-  /// quorum.
+  /// Copies integer command-line arguments such as `system.roles.server=5` into `document` ahead of the others.
+  ///
+  /// Converting real software's settings needs such counts, for example to size a quorum.
   private mutating func pinOverrides() {
     for override in overrides where override.name.hasPrefix("system.") {
       guard let count = Int64(override.text) else { continue }
@@ -101,7 +112,10 @@ package struct ProductScenario: Sendable {
     }
   }
 
-  /// Checks the object `settings`, and returns the products that it names in the order in which they are translated.
+  /// Validates the scenario file's `settings` object, and returns each piece of software that it names, such as Kafka,
+  /// with its JSON member.
+  ///
+  /// The order is that of `RealProduct.all`, in which they are converted.
   private func stated(in section: JSON5Value?) throws(ScenarioError)
     -> [(product: RealProduct, member: JSON5Member)]
   {
@@ -160,10 +174,11 @@ package struct ProductScenario: Sendable {
     sections.append((product, translation))
   }
 
-  /// Collects the settings of a product's section, its files and its overrides, so that later ones replace earlier
-  /// ones.
+  /// Gathers all that the user has set for one piece of software: in files such as `postgresql.conf`, in the scenario
+  /// file, and on the command line.
   ///
-  /// Environment variables and arguments follow the product's own files, as they do when it starts.
+  /// Later values replace earlier ones. A container's environment variables and arguments follow the software's own
+  /// files, as they do when it really starts.
   private mutating func values(
     in section: JSON5Value, of product: RealProduct, changedBy changes: [ProductValue],
     reading read: FileReader
@@ -188,7 +203,8 @@ package struct ProductScenario: Sendable {
       + changes.filter { $0.name != Self.filesKey }
   }
 
-  /// Writes the keys that a translation has produced into the document.
+  /// Writes the simulator options derived from one piece of software's settings, such as `clients.acks`, into the
+  /// scenario's JSON.
   private mutating func adopt(_ translation: Translation) throws(ScenarioError) {
     for (path, native) in translation.assumed {
       let steps: [String] = path.split(separator: ".").map(String.init)
@@ -202,7 +218,10 @@ package struct ProductScenario: Sendable {
     }
   }
 
-  /// Sets a key of the document from a product's setting, and adds a note if that replaces a value in the scenario.
+  /// Writes `native` at a dotted `path` of the scenario's JSON, as the equivalent of the real setting `value`, such as
+  /// Kafka's `acks`.
+  ///
+  /// It adds a note for the user if the scenario file had another value there.
   private mutating func set(_ path: String, to native: JSON5Value, from value: ProductValue)
     throws(ScenarioError)
   {
@@ -223,8 +242,10 @@ package struct ProductScenario: Sendable {
     document = Self.inserting(native, at: steps[...], into: document)
   }
 
-  /// Adds a key to the scenario's `extremes.except`, so that no run replaces the user's value with a randomly chosen
-  /// extreme one.
+  /// Keeps a simulator option at the value that the user configured, by listing its path in the scenario file's
+  /// `extremes.except`.
+  ///
+  /// Otherwise some runs would replace it with a random extreme value.
   private mutating func excludeFromExtremes(_ path: String) {
     guard let extremes = document[["extremes"]], extremes.kind != .boolean(false),
       path.hasPrefix("system.options.") || path.hasPrefix("clients.")

@@ -1,22 +1,25 @@
 import Determinism
 package import Text
 
-/// One setting of a real product, as a name and a text, with the position in the user's file where it was given.
+/// A name and a value read from a configuration file or command line, such as Kafka's `acks=1`, with its position for
+/// error messages.
 package struct ProductValue: Sendable {
-  /// The setting's name in the product's own spelling.
+  /// The setting's name as the configured software spells it, such as Kafka's `num.partitions`.
   package let name: String
   /// The value without its quotes.
   package let text: String
-  /// The value's position, which always includes its file; for a default, the position of the product's section.
+  /// The file, line and column of the value; for a default, where the scenario file names the software, as in
+  /// `settings: { kafka: … }`.
   package let span: SourceSpan
-  /// Whether the value is the product's default, because the user gave none.
+  /// Whether the user left the setting unset, so that this is the default of the real software, such as Kafka.
   package var isDefault: Bool = false
-  /// Whether the value comes from an override on the command line.
+  /// Whether the value comes from a `name=value` argument on Orrery's command line, and not from a file.
   var isOverride: Bool = false
   /// The name that the user wrote, if it differs from `name`, such as `KAFKA_NUM_PARTITIONS` or
   /// `spring.kafka.producer.acks`.
   var writtenName: String?
-  /// The source lines of the value, which locate the parts of a value that holds a command line or further settings.
+  /// The lines of the file that the value spans, kept so that an error can point at one word of a value such as a
+  /// command line.
   var lines: [SettingsLine] = []
 
   var nameAsWritten: String { writtenName ?? name }
@@ -38,8 +41,9 @@ package struct ProductValue: Sendable {
       name: name, text: meaning ?? text, span: span, writtenName: writtenName, lines: lines)
   }
 
-  /// Returns a copy that has the product's own name for the setting, and keeps the name that the user wrote for use in
-  /// warnings.
+  /// Returns a copy under the software's own name for the setting, such as `num.partitions` for `KAFKA_NUM_PARTITIONS`.
+  ///
+  /// The name that the user wrote is kept for warnings. `meaning`, if given, replaces the text.
   func translated(_ name: String, meaning: String? = nil) -> ProductValue {
     var value: ProductValue = renamed(name, meaning: meaning)
     value.writtenName = nameAsWritten
@@ -60,7 +64,8 @@ package struct ProductValue: Sendable {
     throw failure("must be true or false").expecting(.value(.flag))
   }
 
-  /// Looks the value up in a table of the words that the product accepts, ignoring case; any other word is an error.
+  /// Returns what a table of accepted words, such as `["all": true, "1": false]`, has for this value, ignoring case;
+  /// any other word is an error.
   func choice<Meaning>(_ meanings: KeyValuePairs<String, Meaning>) throws(ScenarioError) -> Meaning
   {
     if let found = meanings.first(where: { $0.key.lowercased() == text.lowercased() }) {

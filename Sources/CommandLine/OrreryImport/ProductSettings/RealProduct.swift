@@ -1,38 +1,45 @@
 package import Text
 
-/// A real product, such as Kafka, whose settings a scenario can give under the product's own names in its object
-/// `settings`.
+/// Real software, such as Kafka or PostgreSQL, whose configuration Orrery can convert into options for its built-in
+/// model of that software.
+///
+/// A scenario file gives that configuration in a section of its `settings`, such as `"kafka-producer": { acks: 1 }`.
 package struct RealProduct: Sendable {
-  /// Every product, in the order in which sections are translated.
+  /// All software whose configuration Orrery can import, in the order of conversion; a later one may use the results of
+  /// an earlier one.
   package static let all: [RealProduct] = [
     .patroni, .postgresql, .debezium,
     .kafka, .kafkaProducer, .kafkaConsumer, .flink,
     .rabbitMQ, .rabbitMQClient, .cassandra, .cassandraDriver,
   ]
 
-  /// The key of the product's section in `settings`, such as `kafka-producer`.
+  /// The name under which a scenario file configures this software, such as `kafka-producer` in
+  /// `settings: { "kafka-producer": … }`.
   package let name: String
   /// The product's full name with the version whose defaults apply, such as `PostgreSQL 18`.
   package let title: String
-  /// The names of Orrery's built-in simulated systems that model the product; `orrery list settings` shows the keys of
-  /// the first.
+  /// The names of Orrery's built-in models that can simulate this software, such as `log-broker` for Kafka.
+  ///
+  /// `orrery list settings` shows the options of the first.
   package let protocols: [String]
   /// The syntax of the product's configuration files, unless a file's name or content shows another.
   let syntax: FileSyntax
-  /// The name of another product whose section a scenario must have too, because its defaults complete this one.
+  /// The name of other software that a scenario file must configure along with this one, as Patroni needs `postgresql`
+  /// for that server's defaults.
   var needs: String?
-  /// Sets the scenario's keys from the product's settings.
+  /// Converts this software's settings into simulator options, such as Kafka's `acks=1` into `clients.acks: "leader"`.
   ///
-  /// It must read every modelled setting whatever the values are, since a setting that is not read counts as not
-  /// modelled.
+  /// It must read every supported setting whatever the values are, since one that is not read is reported to the user
+  /// as not modelled.
   let translate: @Sendable (inout Translation) throws(ScenarioError) -> Void
 
-  /// Parses one of the product's own configuration files.
+  /// Parses one of this software's configuration files, such as `postgresql.conf`, into its names and values.
   package func values(in file: SourceText) throws(ScenarioError) -> [ProductValue] {
     try (FileSyntax(of: file) ?? syntax).values(in: file)
   }
 
-  /// Returns the product's settings that a built-in simulated system models, each with its default.
+  /// Returns each of this software's settings that the named built-in model, such as `log-broker`, supports, with its
+  /// default value.
   package func defaults(for protocolName: String) -> [Translation.Entry] {
     var translation: Translation = Translation(
       of: [], for: protocolName, in: .object(of: []), source: SourceText("", file: name),
@@ -45,14 +52,19 @@ package struct RealProduct: Sendable {
     return translation.entries
   }
 
-  /// Whether a scenario key that this product sets has this name with another meaning, as `heartbeat` has for RabbitMQ.
+  /// Whether `name` is also the last part of a simulator option that is derived from a different setting of this
+  /// software.
+  ///
+  /// For example, RabbitMQ has a setting `heartbeat`, but Orrery's `system.options.heartbeat` comes from its
+  /// `net_ticktime`.
   func hasNamesake(_ name: String, in protocolName: String) -> Bool {
     defaults(for: protocolName).contains { entry in
       !entry.names.contains(name) && entry.keys.contains { $0.path.hasSuffix("." + name) }
     }
   }
 
-  /// Returns the names and aliases of the product's settings that a built-in simulated system models.
+  /// Returns the names and aliases of this software's settings that the named built-in model, such as `log-broker`,
+  /// supports.
   func names(for protocolName: String) -> [String] {
     defaults(for: protocolName).flatMap(\.names)
   }

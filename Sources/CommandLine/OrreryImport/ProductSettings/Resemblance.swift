@@ -1,12 +1,16 @@
 import Text
 
-/// Finds the supported setting that an unknown name resembles, so that a warning can suggest it.
+/// Finds the supported setting, such as Kafka's `acks`, that an unknown name in a configuration file resembles, for a
+/// "did you mean" warning.
 struct Resemblance {
-  /// The most words at the end of a name that are compared, which bounds the work for a long name.
+  /// The most trailing words of an unknown setting's name, such as `a.b.c`, that are compared with known names; this
+  /// bounds the work.
   private static let mostWords: Int = 12
-  /// The fewest letters for which the end of a longer name counts as a typo; shorter ones match by chance.
+  /// The fewest letters that the tail of a dotted name must have to count as a misspelling of a known setting; shorter
+  /// tails match by chance.
   private static let shortestTypoSuffix: Int = 12
-  /// The most letters by which a typo may be longer or shorter than the name that was meant.
+  /// The most letters by which a misspelled setting's name may be longer or shorter than the known name that is
+  /// suggested for it.
   static let mostLengthDifference: Int = 2
 
   /// The words that, put before a known setting's name, make it a different real setting and not a misspelling.
@@ -30,7 +34,10 @@ struct Resemblance {
     }
   }
 
-  /// Returns the known name that equals `written`, or of which that is a typo, another spelling or a prefixed form.
+  /// Returns the supported setting that `written` probably means, or nil if there is none.
+  ///
+  /// `written` may be the same name, a typo, another spelling (`MAX_POLL_RECORDS`) or have a prefix
+  /// (`app.max.poll.records`).
   func name(like written: String) -> String? {
     if let same = known.first(where: { $0.name == written }) { return same.name }
     let words: [Substring] = written.lowercased().split { !$0.isLetter && !$0.isNumber }

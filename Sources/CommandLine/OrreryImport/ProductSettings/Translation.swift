@@ -2,46 +2,59 @@ import Determinism
 import Scenarios
 package import Text
 
-/// Collects the scenario keys that one real product's settings translate into.
+/// The conversion of one piece of real software's settings into options in Orrery's scenario file, which describes a
+/// simulation.
 ///
-/// It records each setting that is read. All others are reported as not modelled, so none is dropped silently.
+/// For example, Kafka's `acks=1` becomes `clients.acks: "leader"`. Each setting that the conversion reads is recorded.
+/// All others are reported as not modelled, so none is dropped silently.
 package struct Translation: Sendable {
   /// The age at which Linux writes dirty pages back by default, which bounds how long unsynced data stays in memory.
   static let writebackDelay: Nanoseconds = .seconds(30)
-  /// An age, one day, that no run reaches; a retention of at least this length is left unset.
+  /// One day, which is longer than any simulated run; a retention time of at least this, such as Kafka's, is simulated
+  /// as no limit.
   static let unreachedAge: Nanoseconds = .seconds(86_400)
 
-  /// One product setting that Orrery models, with its value and the scenario keys that follow from it.
+  /// One supported setting of real software, such as Kafka's `acks`, with its value and the simulator options derived
+  /// from it.
   package struct Entry: Sendable {
     /// The setting's name, followed by its aliases.
     package let names: [String]
     /// The value that applies, which may be the default; nil if the setting is unset.
     package let value: ProductValue?
-    /// The scenario keys that this setting decides, each as a dotted path with its value.
+    /// The simulator options derived from this setting, each as a dotted path in the scenario file, such as
+    /// `clients.acks`, with its value.
     package var keys: [(path: String, value: JSON5Value)] = []
-    /// A sentence on how the simulation differs from the real product for this value.
+    /// A warning on how the simulation differs from the real software for this value, such as "the model's limit is
+    /// 1000".
     package var remark: String?
-    /// The scenario key, written as `path=value`, that the user has set directly and that therefore applies instead of
-    /// this setting.
+    /// The simulator option, such as `clients.acks=all`, that the user has set directly and that wins over this
+    /// imported setting; nil if none.
     package var displacingKey: String?
   }
 
   /// The name of the built-in simulated system that the scenario runs, such as `log-broker`.
   package let protocolName: String
-  /// The scenario, including the keys that earlier products' sections have set.
+  /// The JSON of the scenario file, including the options already derived for other software, such as Patroni's before
+  /// PostgreSQL's.
   let document: JSON5Value
-  /// The settings of the products whose sections were translated before this one.
+  /// The settings of the software that was converted before this one, so that Flink's conversion can look up a limit of
+  /// Kafka, for example.
   var earlier: [Entry] = []
   package private(set) var entries: [Entry] = []
-  /// Keys that the product implies whatever its settings are; the scenario's own values take precedence.
+  /// The simulator options that match fixed behaviour of the real software, such as Kafka's long polling; a value in
+  /// the scenario file wins over them.
   private(set) var assumed: [(path: String, value: JSON5Value)] = []
-  /// The error to report if the real product would not run with these settings, of which a default may be the cause.
+  /// The error to report if these settings, perhaps defaults, cannot be run, as for a Flink job without a checkpoint
+  /// interval.
   ///
-  /// It is thrown only for a product's whole section, so that listing the defaults and a single override still work.
+  /// It is stored, and thrown only when a scenario file's `settings` are converted, so that listing the defaults and
+  /// converting a single command-line argument still work.
   var refusal: ScenarioError?
-  /// The settings that the user gave; later ones replace earlier ones.
+  /// The user's settings for the software, from its configuration files, the scenario file and the command line; later
+  /// ones replace earlier ones.
   private let given: [ProductValue]
-  /// The position of the product's section, to which errors about defaults point.
+  /// Where the scenario file names the software, as in `settings: { kafka: … }`; an error about a default value points
+  /// there.
   private let section: SourceSpan
 
   init(
@@ -52,15 +65,15 @@ package struct Translation: Sendable {
     self.section = section.located(in: source)
   }
 
-  /// The settings that the user gave and that the product's translation has not read, and so does not model; each name
-  /// occurs once.
+  /// The user's settings, such as lines of `postgresql.conf`, that the conversion never asked for and the simulation
+  /// thus ignores; each name occurs once.
   var unmodelled: [ProductValue] {
     var seen: Set<String> = Set(entries.flatMap(\.names))
     return given.filter { seen.insert($0.name).inserted }
   }
 
-  /// The conflicts among the user's settings: each value that applies, with a different one from another file or under
-  /// an alias.
+  /// The settings that the user gave twice with different values, in two files or under two aliases, each as the value
+  /// that applies and the one that lost.
   var replaced: [(winner: ProductValue, loser: ProductValue)] {
     entries.compactMap { entry in
       guard let winner = entry.value else { return nil }
@@ -72,32 +85,39 @@ package struct Translation: Sendable {
     }
   }
 
-  /// Reads a setting: returns the last value given under any of its names, or else the product's default.
+  /// Returns the last value that the user gave for a setting under any of its names, or else `defaultText`, and marks
+  /// the setting as supported.
   mutating func read(_ names: String..., default defaultText: String) -> ProductValue {
     record(names, default: defaultText)
       ?? ProductValue(name: names[0], text: defaultText, span: section)
   }
 
-  /// Reads a setting that has no default: returns the last value given under any of its names, or nil.
+  /// Returns the last value that the user gave for a setting under any of its names, or else nil, and marks the setting
+  /// as supported.
   mutating func read(_ names: String...) -> ProductValue? { record(names, default: nil) }
 
-  /// Sets a key of the scenario from a setting that has been read; errors about the key underline that setting.
+  /// Records that the real setting `value` gives the simulator option at `path`, such as `clients.acks`, the value
+  /// `native`.
+  ///
+  /// `value` must come from `read`. An error about the option will underline that setting in the user's file.
   mutating func set(_ path: String, to native: JSON5Value, from value: ProductValue) {
     entries[index(of: value)].keys.append((path, native.placed(at: value.span)))
   }
 
-  /// Sets a scenario key that the product implies whatever its settings are, unless the scenario sets that key itself.
+  /// Gives the simulator option at `path` a value that matches fixed behaviour of the real software, unless the
+  /// scenario file sets that option.
   mutating func assume(_ path: String, is native: JSON5Value) {
     assumed.append((path, native.placed(at: section)))
   }
 
-  /// Records how the simulation differs from the product for a value; the user gets a warning unless the value is a
-  /// default.
+  /// Attaches to a setting a warning on how the simulation differs from the real software; it is not shown for a
+  /// default value.
   mutating func remark(on value: ProductValue, saying text: String) {
     entries[index(of: value)].remark = text
   }
 
-  /// Reads an integer setting and copies it to the scenario key at `path`.
+  /// Copies the real software's integer setting `name`, such as Kafka's `min.insync.replicas`, to the simulator option
+  /// at `path`.
   mutating func count(_ name: String, default defaultText: String, to path: String)
     throws(ScenarioError)
   {
@@ -105,7 +125,10 @@ package struct Translation: Sendable {
     set(path, to: .integer(try value.integer()), from: value)
   }
 
-  /// Reads a duration and copies it to the scenario key at `path`; a bare number counts in `unit`.
+  /// Copies the real software's duration setting `name`, such as Kafka's `request.timeout.ms`, to the simulator option
+  /// at `path`.
+  ///
+  /// A bare number counts in `unit`.
   mutating func duration(
     _ name: String, default defaultText: String, unit: Nanoseconds = .milliseconds(1),
     to path: String
@@ -114,7 +137,10 @@ package struct Translation: Sendable {
     set(path, to: .duration(try value.duration(unit: unit)), from: value)
   }
 
-  /// Reads a setting that takes one of several words, and sets the key at `path` to the scenario's word for it.
+  /// Converts the real software's setting `name`, which takes one of several words, into the simulator option at
+  /// `path`.
+  ///
+  /// `words` maps the software's words to Orrery's, such as `"false": "never"`.
   mutating func choice(
     _ name: String, default defaultText: String, meaning words: KeyValuePairs<String, String>,
     to path: String
@@ -123,9 +149,11 @@ package struct Translation: Sendable {
     set(path, to: .text(try value.choice(words)), from: value)
   }
 
-  /// Drops the translated keys that the user has set directly.
+  /// Discards the options derived from real settings, such as `clients.acks` from Kafka's `acks`, that the user has
+  /// also set directly.
   ///
-  /// A key in the scenario wins over a product's default, and an override wins over any setting.
+  /// An option in the scenario file wins over the software's default, and one on the command line (`overrides`) wins
+  /// over any setting.
   mutating func yield(to overrides: [ScenarioSetting]) {
     for (index, entry) in entries.enumerated() {
       for (path, _) in entry.keys {

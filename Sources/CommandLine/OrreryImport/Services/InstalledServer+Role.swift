@@ -1,8 +1,9 @@
 import OrreryServers
 import Text
 
-/// Builds the scenario entry that starts an installed server, which ignores the machine's configuration and keeps its
-/// data in `/node`.
+/// Builds the commands that run a locally installed server, such as PostgreSQL, on a simulated machine.
+///
+/// The server ignores the host's configuration files, and keeps its data in the simulated machine's folder `/node`.
 extension InstalledServer {
   /// Shell code that runs the scripts in `/docker-entrypoint-initdb.d` as the official images do.
   ///
@@ -12,7 +13,10 @@ extension InstalledServer {
     *.sql) load <"$file";; *.sql.gz) gunzip <"$file" | load;; esac; done
     """
 
-  /// Returns the entry under the scenario's `programs` that sets up and starts this server.
+  /// Returns the JSON object that tells Orrery how to run this server: its setup and start commands, environment and
+  /// readiness check.
+  ///
+  /// It belongs under `programs` in a scenario file.
   func keys(with settings: ServerSettings) -> JSON5Value {
     let (setup, command): ([String], [String]) = commands(with: settings)
     let words = { (words: [String]) -> JSON5Value in .list(words.map(JSON5Value.text)) }
@@ -59,9 +63,11 @@ extension InstalledServer {
       }
   }
 
-  /// Returns the command that prepares the server's data, and the one that starts it.
+  /// Returns the command that initializes the server's data, such as PostgreSQL's `initdb`, and the one that starts the
+  /// server.
   ///
-  /// Orrery's options follow the user's and so override them, since the user's must not move the data or hide the port.
+  /// Orrery's arguments follow those from the user's Compose file and so override them, since the user's must not move
+  /// the data or hide the port.
   private func commands(with settings: ServerSettings) -> (setup: [String], command: [String]) {
     let head: [String] = [path] + settings.arguments
     switch kind {

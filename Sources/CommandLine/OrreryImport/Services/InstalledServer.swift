@@ -9,8 +9,11 @@ struct InstalledServer {
   let kind: UsualServer
   let path: String
 
-  /// Finds a server on `PATH` or in the folders where packages install it; `image` is the missing image that it
-  /// replaces.
+  /// Finds a server's executable on `PATH` or in the folders where packages install it, or fails with advice on
+  /// installing it.
+  ///
+  /// `image` names the container image, such as `postgres:16`, if the executable is to replace one that this machine
+  /// lacks.
   init(_ kind: UsualServer, standingFor image: String? = nil, for caller: ImportCaller)
     throws(CommandFailure)
   {
@@ -67,7 +70,8 @@ struct InstalledServer {
 }
 
 extension UsualServer {
-  /// Finds a server by its own name, or by that of its image or package, such as `mongo`.
+  /// Recognises a well-known server by its own name, such as `mongodb`, or by that of its image or package, such as
+  /// `mongo`; nil for any other name.
   init?(named name: String) {
     let others: [String: String] = ["postgresql": "postgres", "mongo": "mongodb"]
     self.init(rawValue: others[name.lowercased()] ?? name.lowercased())

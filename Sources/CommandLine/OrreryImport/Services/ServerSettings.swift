@@ -2,7 +2,8 @@ import OrreryImages
 import OrreryServers
 import Text
 
-/// A server's user, password, database and port, derived from its variables and arguments as its official image does.
+/// The user, password, database and port of a server such as PostgreSQL, derived from variables such as `POSTGRES_USER`
+/// as its official image does.
 struct ServerSettings {
   typealias Variable = ServicesImport.Variable
 
@@ -10,17 +11,19 @@ struct ServerSettings {
   private(set) var arguments: [String] = []
   /// The server's environment variables, without those whose values may be secret.
   private(set) var variables: [Variable] = []
-  /// The names of the variables that are withheld because their values come from outside the Compose file and may be
-  /// secret.
+  /// The names of the server's environment variables whose values come from a `.env` file or the shell, and so may be
+  /// secrets that Orrery must not copy.
   ///
-  /// It also has `command` if part of the service's command comes from there.
+  /// It also has the word `command` if part of the Compose service's command comes from there.
   private var hidden: [String] = []
-  /// Whether the service's command starts another program than the server itself.
+  /// Whether the Compose service's `entrypoint` or `command` starts something other than the server's executable, such
+  /// as a shell script.
   private var hasOwnProgram: Bool = false
 
   init(of kind: UsualServer) { self.kind = kind }
 
-  /// Reads the settings from a Compose service, on which `convert` must have been called.
+  /// Reads a server's environment variables and arguments from a Compose service, on which `convert` must have been
+  /// called.
   init(of kind: UsualServer, in service: ComposeService) {
     self.kind = kind
     var known: ComposeVariables = ComposeVariables(
@@ -91,20 +94,23 @@ struct ServerSettings {
     }
   }
 
-  /// Returns the value of the first of some variables that is set and not empty.
+  /// Returns the value of the first of the named environment variables that the server has with a non-empty value.
   func value(of names: [String]) -> String? {
     names.lazy.compactMap { name in variables.first { $0.name == name && !$0.text.isEmpty }?.text }
       .first
   }
 
-  /// Returns the value that follows one of some options in the server's arguments.
+  /// Returns the value of a command-line option of the server, such as `6380` from `--port 6380`; `options` are that
+  /// option's spellings.
   private func argument(after options: [String]) -> String? {
     let words: [Substring] = arguments.flatMap { $0.split(separator: "=", maxSplits: 1) }
     return words.drop { !options.contains(String($0)) }.dropFirst().first.map(String.init)
   }
 
-  /// Adapts the settings for a locally installed server that replaces the image; returns why it cannot do so, or nil if
-  /// it can.
+  /// Prepares to run a locally installed server in place of a Compose service's missing image; returns the reason if
+  /// that is impossible, or else nil.
+  ///
+  /// PostgreSQL's password stops counting as withheld, since the installed server accepts any.
   mutating func adaptToInstalledServer() -> String? {
     // It takes any password.
     if kind == .postgres { hidden.removeAll(where: passwordNames.contains) }
@@ -117,7 +123,8 @@ struct ServerSettings {
     return hasOwnProgram || isFixed ? "it has a command of its own" : nil
   }
 
-  /// Returns the variables, such as `DATABASE_URL`, by which tests find the server at a port of localhost.
+  /// Returns the environment variables, such as `DATABASE_URL`, by which the user's tests find the server at a port of
+  /// localhost.
   ///
   /// If the password is not known, the variables that would contain it are left out, so the tests keep their own.
   func variablesOfClients(at port: String) -> [Variable] {

@@ -5,10 +5,15 @@ import Scenarios
 import Terminal
 import Text
 
-/// Imports the services of a Compose project: each runs in its image if this machine has that, and otherwise as an
-/// installed server.
+/// Turns the services of a Compose file into servers for `orrery test --with`.
+///
+/// Each runs in its image if this machine has that, and otherwise from a locally installed executable such as
+/// `redis-server`.
 extension ServicesImport {
-  /// Adds the chosen services; without a choice, all but the project's own code and tests.
+  /// Adds the Compose services named in `chosen`, and their dependencies, to the servers that are simulated for the
+  /// user's tests.
+  ///
+  /// If `chosen` is empty, it adds all that have no profile, except those that are the project's own code or tests.
   mutating func add(_ project: ComposeProject, only chosen: [String])
     throws(CommandFailure)
   {
@@ -43,7 +48,8 @@ extension ServicesImport {
     options = options.filled(with: further.filter { !$1.children.isEmpty })
   }
 
-  /// Returns the chosen services with their dependencies; without a choice, it begins with all that have no profile.
+  /// Returns the Compose services named in `chosen`, or if that is empty all that have no profile, together with the
+  /// services that they depend on.
   private func services(
     of project: ComposeProject, only chosen: [String]
   ) throws(CommandFailure) -> [ComposeService] {
@@ -60,7 +66,10 @@ extension ServicesImport {
     return all.filter { wanted.contains($0.name) }
   }
 
-  /// Adds one converted service to the scenario, with the environment variables by which the tests find it.
+  /// Adds one Compose service to the simulated servers, and gives the user's tests the variables, such as
+  /// `DATABASE_URL`, by which they find it.
+  ///
+  /// `convert` must have been called on the service.
   private mutating func add(_ service: ComposeService, besides all: [ComposeService])
     throws(CommandFailure)
   {
@@ -95,7 +104,11 @@ extension ServicesImport {
     add(role: service.role, count: .integer(service.replicas), keys: keys)
   }
 
-  /// Checks that a service can run in its image, and sets the options that this needs.
+  /// Prepares to run a Compose service in its container image, or fails if it needs what a simulated machine lacks,
+  /// such as a host device.
+  ///
+  /// It reports the ignored Compose settings, allows more time for starting, and names the `.env` files if the service
+  /// uses variables.
   private mutating func prepareImage(of service: ComposeService) throws(CommandFailure) {
     if let refusal = service.refusals.first {
       throw caller.failure("\(service.name) asks for \(refusal), which a simulated machine lacks")
@@ -112,7 +125,8 @@ extension ServicesImport {
       "variables", to: .list(service.project.variableFiles.map(JSON5Value.text)))
   }
 
-  /// Returns the scenario entry that runs a locally installed server in place of a service whose image is missing.
+  /// Returns the JSON object that tells Orrery to run a locally installed server, such as `redis-server`, in place of a
+  /// Compose service whose image is missing.
   private func installedKeys(
     for service: ComposeService, with settings: inout ServerSettings
   )
@@ -147,7 +161,8 @@ extension ServicesImport {
 }
 
 extension ComposeService {
-  /// The well-known server that the service runs, judged by the last part of its image's name.
+  /// The well-known server, such as Redis, that the Compose service runs, judged by the last part of its image's name;
+  /// nil if it is none of them.
   fileprivate var kind: UsualServer? {
     let name: Substring = image.prefix { $0 != "@" }.split(separator: "/").last ?? ""
     return UsualServer(named: String(name.prefix { $0 != ":" }))
@@ -156,7 +171,8 @@ extension ComposeService {
   /// Whether the service's image is on this machine; false also if the container engine does not answer.
   fileprivate var hasImage: Bool { (try? localImage.get()) != nil }
 
-  /// The error that says that the image is here but built for another platform; otherwise nil.
+  /// The error from loading the service's image if that is on this machine but built for another platform; otherwise
+  /// nil.
   fileprivate var platformError: ImageError? {
     if case .failure(let error) = localImage, error.isOfOtherPlatform { error } else { nil }
   }

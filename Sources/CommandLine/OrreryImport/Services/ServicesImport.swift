@@ -5,37 +5,48 @@ import Scenarios
 package import Terminal
 package import Text
 
-/// Converts the value of `orrery test --with` into a scenario's servers, and the variables by which the user's tests
-/// find them.
+/// Converts the argument of `orrery test --with`, such as `postgres,redis` or a Compose file, into the servers to
+/// simulate for the user's tests.
+///
+/// The result is part of a scenario file, and includes the environment variables, such as `DATABASE_URL`, by which the
+/// tests find the servers.
 package struct ServicesImport {
-  /// Loads a scenario file, and returns its path and the folder of its real servers, if it has any.
+  /// Loads an Orrery scenario file that `--with` names, and returns its path and the folder that its programs' relative
+  /// paths start from.
+  ///
+  /// The folder is nil if the scenario runs only Orrery's built-in models, and no real programs.
   package typealias ScenarioLoader = (String) throws(CommandFailure) -> (
     path: String, folder: String?
   )
   typealias Variable = (name: String, text: String)
 
-  /// The settings of a network like loopback: packets keep their order, and a round trip takes 100 µs.
+  /// The configuration of a simulated network that behaves like loopback: packets keep their order, and a round trip
+  /// takes 100 µs.
   private static let loopback: JSON5Value = .object(of: [
     ("delay", .text("50us")), ("order", .text("fifo")),
   ])
 
-  /// How many runs start from snapshots of one boot, if a server is slow to start; a higher number tries fewer
-  /// different boots.
+  /// How many simulated runs resume from a snapshot of the same server start-up, for servers that are slow to start.
+  ///
+  /// A higher number saves time, but tests fewer different start-ups.
   private static let runsPerBoot: Int = 8
-  /// The time limit for starting (`ready_within`) of container images and RabbitMQ, which can need more than the
-  /// default.
+  /// The simulated time allowed for a container image or RabbitMQ to become ready (the option `ready_within`), since
+  /// they can need more than the default.
   private static let slowStartLimit: String = "120s"
 
   let caller: ImportCaller
-  /// The scenario's `system.options`, without the key `programs`.
+  /// The cluster-wide options, such as `ready_within`, that become `system.options` in the generated scenario file;
+  /// each server's own are in `programs`.
   var options: JSON5Value = .object(of: [])
   private var roles: JSON5Value = .object(of: [])
   private var programs: JSON5Value = .object(of: [])
   private var environment: JSON5Value = .object(of: [])
 
-  /// Imports `text`, which is a list of servers or the path of a scenario, a Compose file or a GitHub workflow.
+  /// Reads the servers that `text`, the argument of `--with`, names: a list such as `postgres,redis`, or the path of a
+  /// Compose file, GitHub workflow or Orrery scenario file.
   ///
-  /// After a colon, a path may have a list that chooses services, a job or values of a matrix.
+  /// After a colon, a path may have a list that chooses services, a job or values of a matrix, as in
+  /// `compose.yaml:db,cache`.
   package init(
     _ text: String, around command: [String], for caller: ImportCaller, loading load: ScenarioLoader
   ) throws(CommandFailure) {
@@ -75,7 +86,8 @@ package struct ServicesImport {
     }
   }
 
-  /// The keys of a scenario that describe the servers, the network to them, and the tests' variables.
+  /// The result of the import, as part of the JSON of an Orrery scenario file: the servers, the network to them, and
+  /// the tests' environment variables.
   package var scenario: JSON5Value {
     .object(of: [
       (
@@ -89,7 +101,7 @@ package struct ServicesImport {
     ])
   }
 
-  /// The ports of the tests' `localhost` that are forwarded to a server.
+  /// The ports on `localhost` at which the user's tests reach the simulated servers, as with Docker's published ports.
   var publishedPorts: [String] {
     programs.children.flatMap { $0.value[["publish"]]?.scalars ?? [] }.map {
       String($0.prefix { $0 != ":" })
@@ -103,20 +115,26 @@ package struct ServicesImport {
     programs = programs.setting(role, to: own)
   }
 
-  /// Adds variables to the tests' environment; a variable that is already set keeps its value.
+  /// Adds environment variables, such as `DATABASE_URL`, for the user's test command; a variable that is already set
+  /// keeps its value.
   mutating func add(_ variables: [Variable]) {
     for (name, text) in variables where Self.isSettable(name) {
       environment = environment.filled(with: [(name, .text(text))])
     }
   }
 
-  /// Whether a variable may be copied from the user's file; those that decide which code a program loads may not.
+  /// Whether an environment variable may be copied from a Compose file or workflow into the simulation.
+  ///
+  /// Those that decide which code a program loads, such as `PATH` and `LD_PRELOAD`, may not.
   static func isSettable(_ name: String) -> Bool {
     name.wholeMatch(of: /[A-Za-z_][A-Za-z0-9_]*/) != nil && !name.hasPrefix("LD_")
       && !["PATH", "BASH_ENV", "ENV"].contains(name)
   }
 
-  /// Lets runs share one boot, and allows more time for it, if a server is slow to start; `kind` is nil for an image.
+  /// Adjusts the options for a server that is slow to start, so that several runs resume from a snapshot of one
+  /// start-up.
+  ///
+  /// RabbitMQ and container images, for which `kind` is nil, also get more time to become ready.
   mutating func allowForStart(of kind: UsualServer?) {
     if let kind, [.redis, .valkey, .memcached].contains(kind) { return }
     options = options.setting("runs_per_boot", to: .integer(Self.runsPerBoot))
@@ -146,7 +164,8 @@ package struct ServicesImport {
     add(settings.variablesOfClients(at: "\(kind.port)"))
   }
 
-  /// Adds the real servers of a scenario file, and the variables of its clients.
+  /// Copies the servers from an existing Orrery scenario file, and gives the user's tests the environment variables of
+  /// that file's clients.
   private mutating func add(scenario file: (path: String, folder: String?), written: JSON5Value?)
     throws(CommandFailure)
   {

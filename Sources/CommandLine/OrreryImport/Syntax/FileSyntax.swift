@@ -1,6 +1,7 @@
 import Text
 
-/// The syntax of a configuration file, and the parser for it.
+/// The format of a configuration file such as `postgresql.conf`, with the parser that turns the file into a list of
+/// names and values.
 enum FileSyntax: Sendable {
   /// Java's properties: `name=value`, `name: value` or `name value`, continued by a backslash.
   case properties
@@ -15,7 +16,7 @@ enum FileSyntax: Sendable {
   /// Environment variables, as in `.env`.
   case variables
 
-  /// Recognises the syntax by a file's name or content; returns nil if neither tells.
+  /// Guesses a configuration file's format from its name or content; returns nil if neither tells.
   init?(of file: SourceText) {
     let name: String = file.file.fileName.lowercased()
     let endings: [(ending: String, syntax: FileSyntax)] = [
@@ -50,7 +51,10 @@ enum FileSyntax: Sendable {
     Array(try documents(in: file).joined())
   }
 
-  /// Parses a file into the settings of each of its documents; one that begins with a brace is JSON, whatever its name.
+  /// Parses a configuration file into a list of settings for each of its documents, the parts that `---` separates in
+  /// YAML.
+  ///
+  /// A file that begins with a brace is parsed as JSON, whatever its name.
   func documents(in file: SourceText) throws(ScenarioError) -> [[ProductValue]] {
     if Self.isJSON(file) {
       let root: JSON5Value = try JSON5Parser.parse(file)
@@ -87,7 +91,8 @@ enum FileSyntax: Sendable {
     }
   }
 
-  /// Parses Java properties; as in Spring, the comment `#---` begins another document.
+  /// Parses the lines of a Java properties file into lists of settings; as in Spring, the comment `#---` begins a new
+  /// list.
   private static func properties(in lines: [SettingsLine]) -> [[ProductValue]] {
     var documents: [[ProductValue]] = [[]]
     var rest: ArraySlice<SettingsLine> = lines[...]

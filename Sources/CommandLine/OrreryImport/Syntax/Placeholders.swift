@@ -1,6 +1,7 @@
 import OrreryImages
 
-/// Replaces references to variables in a value; one that has no value and no default stays as it is written.
+/// Expands references such as `${NAME}` in the values of a Compose, Spring or Kubernetes file; one without a value or
+/// default stays as written.
 ///
 /// Only the user's files give values, because Orrery's own environment is not that of the user's deployment.
 struct Placeholders {
@@ -14,12 +15,13 @@ struct Placeholders {
     case kubernetes
   }
 
-  /// The most references that are followed for one value, which ends cycles of variables.
+  /// The most `${NAME}` references that are expanded for one value, so that variables which refer to each other do not
+  /// loop for ever.
   private static let mostReferences: Int = 64
   /// The size at which a value stops expanding, since references to references can grow exponentially.
   private static let mostBytes: Int = 1 << 16
 
-  /// The normalized names of the variables that values have referred to so far.
+  /// The names of the variables that expanded values have referred to so far, in lower case and without punctuation.
   private(set) var used: Set<String> = []
   private let style: Style
   private var variables: [String: String] = [:]
@@ -32,7 +34,8 @@ struct Placeholders {
     for variable in variables { self.variables[key(variable.name)] = variable.text }
   }
 
-  /// Whether a text still has a reference, or a template's mark such as `{{name}}` or `@name@`.
+  /// Whether a text still has an unexpanded reference such as `${NAME}`, or a template's mark such as `{{name}}` or
+  /// `@name@`.
   static func remain(in text: String) -> Bool {
     text.contains("$") || text.contains("{{")
       || text.count > 2 && text.first == "@" && text.last == "@"
@@ -71,7 +74,8 @@ struct Placeholders {
     }
   }
 
-  /// Splits the text after a dollar sign into what its brackets hold, if it has any, and the rest.
+  /// Splits the text after a `$` into what its brackets hold and the rest, such as `{a:1}/b` into `a:1` and `/b`;
+  /// `body` is nil without brackets.
   private func reference(in text: Substring) -> (body: Substring?, tail: Substring) {
     let (open, close): (Character, Character) = style == .kubernetes ? ("(", ")") : ("{", "}")
     guard text.first == open else { return (nil, text) }
@@ -83,14 +87,15 @@ struct Placeholders {
     return depth > 0 ? (nil, text) : (whole.dropFirst(), text[whole.endIndex...].dropFirst())
   }
 
-  /// Resolves `name` or `name:default`; returns nil if there is neither a value nor a default.
+  /// Returns the expanded value for the inside of a reference, `name` or `name:default`; nil if there is neither a
+  /// value nor a default.
   private mutating func value(of body: Substring) -> String? {
     let name: Substring = body.prefix { $0 != ":" }
     let fallback: Substring? = name == body ? nil : body[name.endIndex...].dropFirst()
     return (lookUp(name)?[...] ?? fallback).map { expanded($0) }
   }
 
-  /// Returns the value of a variable, records its use, and counts it against the limit on references.
+  /// Returns a variable's value, adds its name to `used`, and counts one expansion against `mostReferences`.
   private mutating func lookUp(_ name: Substring) -> String? {
     budget -= 1
     used.insert(String(name).normalizedName)

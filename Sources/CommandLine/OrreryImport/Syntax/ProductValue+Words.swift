@@ -1,12 +1,15 @@
 import Text
 
-/// Splits a value that holds a command line or the text of a file into its parts.
+/// Takes apart a configuration value that itself holds a command line or further settings, such as a Compose `command`
+/// or `JAVA_OPTS`.
 extension ProductValue {
-  /// The word that `words(isScript:)` puts in place of a line break, `;`, `&` or `|` between commands.
+  /// The marker that `words(isScript:)` puts between two commands of a shell script, in place of a line break, `;`, `&`
+  /// or `|`.
   static let endOfCommand: String = ";"
 
-  /// Splits the value into words as a shell does, each with its own position; in a script, it also marks the ends of
-  /// commands.
+  /// Splits this value's text into words as a shell does, each with its own position in the file.
+  ///
+  /// With `isScript`, comments are skipped, and the word `;` marks the end of each command.
   func words(isScript: Bool = false) -> [ProductValue] {
     var (words, word, quote): ([String], String?, Character?) = ([], nil, nil)
     var rest: Substring = text[...]
@@ -30,8 +33,8 @@ extension ProductValue {
     return (words + [word].compactMap(\.self)).map { part($0, near: $0.prefix { $0 != "=" }) }
   }
 
-  /// Parses a word of the form `name=value`, after a prefix such as `-D`, into a setting; returns nil for any other
-  /// word.
+  /// Parses this value's text as `name=value` after a prefix, such as `-Dacks=1` after `-D`, into a setting; nil if it
+  /// has another form.
   func assignment(after prefix: String = "") -> ProductValue? {
     guard text.hasPrefix(prefix), let sign = text.dropFirst(prefix.count).firstIndex(of: "=") else {
       return nil
@@ -42,7 +45,8 @@ extension ProductValue {
     return value
   }
 
-  /// The settings that result from parsing this value as YAML, as for the variable `FLINK_PROPERTIES`.
+  /// The settings in this value's text when that is parsed as YAML, as for the multi-line environment variable
+  /// `FLINK_PROPERTIES`.
   var embeddedSettings: [ProductValue] {
     let values: [ProductValue]? = try? FileSyntax.yaml.values(in: SourceText(text, file: name))
     return (values ?? []).map { value in
@@ -53,8 +57,8 @@ extension ProductValue {
     }
   }
 
-  /// The words in this value that look like the names of settings, so that the user can be warned if they are not
-  /// applied.
+  /// The words in this value's text that look like names of settings, such as `acks` in `run acks=1`, for warnings
+  /// about settings that Orrery does not apply.
   var mentions: [ProductValue] {
     guard text.contains(where: { $0 == "=" || $0 == ":" }) || text.hasPrefix("--") else {
       return []
@@ -72,7 +76,9 @@ extension ProductValue {
     }
   }
 
-  /// Makes a value with the text `meaning`, positioned where `clue` first occurs in this value's source lines.
+  /// Makes a value for a piece of this one, such as a word of a command line, with `meaning` as its text.
+  ///
+  /// Its position, for error messages, is where `clue` first occurs in the lines that this value spans.
   private func part(_ meaning: String, near clue: Substring) -> ProductValue {
     var part: ProductValue = ProductValue(name: name, text: meaning, span: span)
     part.lines = lines

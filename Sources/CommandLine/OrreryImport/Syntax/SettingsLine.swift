@@ -21,7 +21,8 @@ struct SettingsLine: Sendable {
       .located(in: file)
   }
 
-  /// Makes a setting whose value is `meaning`, and whose position is that of `part`, a substring of this line.
+  /// Makes a setting with the given name and the text `meaning`; error messages about it will underline `part`, a
+  /// substring of this line.
   func value(_ part: Substring, named name: String, meaning: String) -> ProductValue {
     ProductValue(name: name, text: meaning, span: span(of: part))
   }
@@ -34,7 +35,8 @@ extension Substring {
     return rest
   }
 
-  /// Splits a line into its first word and the rest, without the separator or the blanks between them.
+  /// Splits a line such as `name = value` into its first word and the rest, without the separator or the blanks between
+  /// them.
   func pair(separators: String) -> (name: Substring, rest: Substring) {
     let content: Substring = withoutBlanks
     let name: Substring = content.prefix { !$0.isWhitespace && !separators.contains($0) }

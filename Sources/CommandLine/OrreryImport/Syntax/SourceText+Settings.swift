@@ -9,7 +9,8 @@ extension SourceText {
     self.init(TextEncoding.text(of: bytes), file: file)
   }
 
-  /// Returns the file with some lines emptied, so that all other lines keep their numbers.
+  /// Returns a copy of the file in which the lines with the given numbers are empty, so that all other lines keep their
+  /// numbers.
   package func blanking(lines numbers: [Int]) -> SourceText {
     guard !numbers.isEmpty else { return self }
     let kept: [Substring] = SettingsLine.all(in: self).map {

@@ -10,9 +10,11 @@ struct YAMLNode: Sendable {
   }
 
   let kind: Kind
-  /// The node's text and position, with an empty name; the text of a list or mapping is its first line.
+  /// The node's text and its position in the file, held as a setting without a name; the text of a list or mapping is
+  /// its first line.
   let value: ProductValue
-  /// The number and the depth of the nodes within this one, which aliases can make huge in a small file.
+  /// How many nodes this subtree has and how deep it is, with YAML aliases expanded; the parser limits both, since
+  /// aliases can make a small file huge.
   let extent: (count: Int, depth: Int)
 
   init(_ kind: Kind, at value: ProductValue) {

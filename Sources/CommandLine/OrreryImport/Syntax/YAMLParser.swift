@@ -18,7 +18,8 @@ struct YAMLParser {
   var rest: Substring
   private var anchors: [Substring: YAMLNode] = [:]
   private var depth: Int = 0
-  /// The indentation character of the file, a space or a tab, as its first indented key shows it.
+  /// The character with which the file is indented, a space or a tab, taken from its first indented key; nil until
+  /// then.
   private var blank: Character?
 
   static func documents(in file: SourceText) throws(ScenarioError) -> [YAMLNode] {
@@ -40,7 +41,8 @@ struct YAMLParser {
 
   /// The current line, or the last line once the whole file is parsed.
   var line: SettingsLine { lines[min(row, lines.count - 1)] }
-  /// The unparsed part of the current line as a value with its position.
+  /// The unparsed rest of the current line, without its comment, together with its position in the file for error
+  /// messages.
   var here: ProductValue { line.value(rest, named: "", meaning: String(rest.beforeComment())) }
   var column: Int { line.text.distance(from: line.text.startIndex, to: rest.startIndex) }
   var isTemplate: Bool { rest.hasPrefix("{{") || rest.hasPrefix("{%") }

@@ -1,22 +1,28 @@
-/// One setting from a deployment file, such as a Compose or Spring file, with the product that it is for and whether it
-/// applies.
+/// One setting found in a Compose, Kubernetes, Spring or `.env` file, such as `KAFKA_NUM_PARTITIONS=3`, with the
+/// software that it is for and whether it takes effect.
 struct Assignment {
-  /// The value, under the product's own name for the setting if it belongs to a product.
+  /// The setting's name and value; where the software is known, the name is its own, such as `num.partitions` for
+  /// `KAFKA_NUM_PARTITIONS`.
   var value: ProductValue
-  /// The name of the product that the value is for; nil if Orrery does not recognise its form.
+  /// The software that the setting configures, such as `kafka-producer`; nil if Orrery cannot tell from the way it is
+  /// written.
   var product: String?
-  /// The reason why the value does not apply, for a warning; nil if it applies.
+  /// Why the simulation ignores this setting, such as an inactive Spring profile, in words for a warning; nil if it
+  /// takes effect.
   var obstacle: String?
-  /// A warning to show although the value applies.
+  /// A warning about a setting that does take effect, such as that only some of the Compose services set it.
   var remark: String?
-  /// Whether the value stands in a Spring file without a prefix, and so is for any product with a setting of that name.
+  /// Whether the setting stands in a Spring file without a known prefix, such as a plain `acks=1`, and so applies to
+  /// any software that has this name.
   var isBare: Bool = false
-  /// Whether the value is a default of Spring, which any of the user's files replaces.
+  /// Whether the value is a default of Spring, such as `enable.auto.commit=false`, which the user did not write and any
+  /// of their files replaces.
   var isImplied: Bool = false
 
-  /// Creates an assignment that applies unless `obstacle` is given or the value has an unresolved placeholder.
+  /// Creates a setting that takes effect unless `obstacle` gives a reason against it, or its value still has a
+  /// placeholder such as `${NAME}`.
   ///
-  /// Placeholders are allowed in the two settings of which only the presence matters.
+  /// Kafka's `transactional.id` and `group.instance.id` may keep placeholders, since only their presence matters.
   init(_ value: ProductValue, for product: RealProduct?, unless obstacle: String? = nil) {
     let isOpen: Bool =
       Placeholders.remain(in: value.text)
@@ -27,14 +33,17 @@ struct Assignment {
     self.obstacle = obstacle ?? (isOpen && product != nil ? open : nil)
   }
 
-  /// The settings of one service; `isComplete` means that it runs the product's server, so that unset ones take their
-  /// defaults.
+  /// The name and the settings of one container or Spring application.
+  ///
+  /// `isComplete` means that it runs a server, such as a Kafka broker, so that a setting which it leaves out counts as
+  /// the default.
   typealias Service = (name: String, isComplete: Bool, assignments: [Assignment])
 
-  /// Merges the assignments of several services, and marks those on which they disagree.
+  /// Merges the settings of several containers, such as three Kafka brokers, and attaches a warning to those on which
+  /// they disagree.
   ///
-  /// Orrery's model of a product has one set of settings for all nodes, so the first service that sets a value decides
-  /// it.
+  /// Orrery's model of such software has one set of settings for all nodes, so the first container that sets a value
+  /// decides it.
   static func reconciled(_ services: [Service]) -> [Assignment] {
     let finals: [[String: ProductValue]] = services.map { service in
       service.assignments.reduce(into: [:]) { if let key = $1.key { $0[key] = $1.value } }
@@ -66,6 +75,7 @@ struct Assignment {
     }
   }
 
-  /// Identifies the product and the setting; nil if the assignment has no product or does not apply.
+  /// The software and the setting as one string, such as `kafka num.partitions`, to match it across containers; nil if
+  /// the software is unknown or the setting is ignored.
   private var key: String? { obstacle == nil ? product.map { "\($0) \(value.name)" } : nil }
 }

@@ -1,6 +1,8 @@
-/// Recognises the product that a container runs, and reads settings from variables and arguments as its image does.
+/// Recognises the software that a container runs, such as Kafka, and reads its settings from environment variables and
+/// arguments as its image does.
 extension Container {
-  /// The products that run in containers, each with the words that identify its images; the first match counts.
+  /// The server software that Orrery recognises in containers, each with the substrings that identify its image names;
+  /// the first match counts.
   static let servers: [(product: RealProduct, words: [String])] = [
     (.debezium, ["kafka-connect", "server-connect", "debezium/connect", "debezium/server"]),
     (.kafka, ["kafka", "cp-server", "confluent-local"]),
@@ -9,7 +11,8 @@ extension Container {
     (.rabbitMQ, ["rabbitmq"]), (.cassandra, ["cassandra"]), (.flink, ["flink"]),
   ]
 
-  /// The words by which a name shows that a container is a tool or client of a product, and not the product itself.
+  /// The words that mark an image or service name, such as `kafka-ui`, as that of a tool or client and not of the
+  /// server itself.
   private static let companions: Set<Substring> = [
     "ui", "rest", "exporter", "manager", "kafkacat", "console", "proxy", "init", "setup", "backup",
     "postgrest", "producer", "consumer", "client", "app", "service", "api", "web", "operator",
@@ -17,7 +20,8 @@ extension Container {
     "zookeeper", "registry", "demo", "reaper",
   ]
 
-  /// The product that the container runs, judged by its image, its command, its variables or its name, in that order.
+  /// The server software that the container runs, such as Kafka, judged by its image, command, variables or name, in
+  /// that order; nil if unknown.
   var product: RealProduct? {
     guard !environment.contains(where: { SpringApplication.has($0.name) }) else { return nil }
     let path: [Substring] = image.prefix { $0 != "@" }.split(separator: "/")
@@ -47,7 +51,8 @@ extension Container {
     return servers.first { $0.words.contains { name.contains($0) } }?.product
   }
 
-  /// Whether the container runs the product's server, and so should agree with the others on all settings.
+  /// Whether the container runs a server of the given software, such as a Kafka broker, and so should have the same
+  /// settings as the other servers.
   ///
   /// The same images also run tools, and Flink's processes each have settings of their own.
   func runsServer(of product: RealProduct) -> Bool {
@@ -64,7 +69,10 @@ extension Container {
     (variable("KAFKA_PROCESS_ROLES") ?? variable("KAFKA_CFG_PROCESS_ROLES"))?.text == "controller"
   }
 
-  /// Returns the product's settings in the container's variables and command; later ones replace earlier ones.
+  /// Returns the settings for the given software in the container's variables and command, such as `num.partitions`
+  /// from `KAFKA_NUM_PARTITIONS`.
+  ///
+  /// Later ones replace earlier ones.
   func assignments(for product: RealProduct) -> [Assignment] {
     let values: [ProductValue]
     switch product.name {
@@ -100,15 +108,18 @@ extension Container {
       .map { $0.translated(name($0.name.dropFirst(prefix.count).lowercased())) }
   }
 
-  /// Returns the variables with a prefix as dotted settings: one underscore becomes a dot, two an underscore, and three
-  /// a dash.
+  /// Returns the environment variables that have a prefix as settings with dotted names, such as `num.partitions` for
+  /// `KAFKA_NUM_PARTITIONS`.
+  ///
+  /// One underscore becomes a dot, two an underscore, and three a dash.
   private func dotted(after prefix: String) -> [ProductValue] {
     variables(after: prefix) {
       $0.replacing("_", with: ".").replacing("...", with: "-").replacing("..", with: "_")
     }
   }
 
-  /// Returns the settings that follow an option such as `--override`, in the same word or in the next.
+  /// Returns each `name=value` that follows an option in a command line, as in `--override name=value` or
+  /// `--override=name=value`.
   private static func settings(in words: [ProductValue], after option: String) -> [ProductValue] {
     words.indices.compactMap { index in
       guard index == 0 || words[index - 1].text != option else { return words[index].assignment() }
@@ -179,8 +190,9 @@ extension Container {
       }
   }
 
-  /// The settings in the variables of Bitnami's PostgreSQL image, which applies the commit mode only with synchronous
-  /// replicas.
+  /// The PostgreSQL settings that Bitnami's image derives from variables such as `POSTGRESQL_FSYNC`.
+  ///
+  /// That image applies `POSTGRESQL_SYNCHRONOUS_COMMIT_MODE` only if there are synchronous replicas.
   private var bitnamiPostgres: [Assignment] {
     let (count, fsync, mode): (ProductValue?, ProductValue?, ProductValue?) = (
       bitnami("NUM_SYNCHRONOUS_REPLICAS"), bitnami("FSYNC"), bitnami("SYNCHRONOUS_COMMIT_MODE")
@@ -208,8 +220,8 @@ extension Container {
     }
   }
 
-  /// RabbitMQ's settings in the container's variables, where Erlang's arguments have the form `-application name
-  /// value`.
+  /// The RabbitMQ settings in the container's environment variables, including Erlang arguments such as
+  /// `-kernel net_ticktime 30`.
   private var rabbitMQ: [ProductValue] {
     let words: [ProductValue] = variable("RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS")?.words() ?? []
     let arguments: [ProductValue] = words.indices.dropLast(2).compactMap { index in

@@ -1,4 +1,7 @@
-/// A service of a Compose file, a container of a Kubernetes manifest, or the variables of `.env` files.
+/// The image, environment and command of a Compose service or Kubernetes container, from which settings of Kafka,
+/// PostgreSQL and the like are read.
+///
+/// The variables of `.env` files alone also count as one container.
 struct Container {
   var name: String
   /// The name of the container's image in lower case; empty if the image is built or not known.
@@ -49,7 +52,7 @@ struct Container {
 /// Unlike `ComposeProject`, this keeps the line of each value for warnings, accepts fragments, and ignores the user's
 /// shell.
 extension Container {
-  /// The longest chain of `extends` that is followed, so that a cycle ends.
+  /// The most Compose services that are followed through their `extends` keys, so that a cycle ends.
   private static let longestExtendsChain: Int = 16
 
   /// Returns the services of a YAML document, or nil if it is no Compose file.
@@ -66,7 +69,9 @@ extension Container {
       ? members.filter { !$0.key.hasPrefix("x-") } : nil
   }
 
-  /// Applies a service's keys to this container, after those of the services in `others` that it extends.
+  /// Fills in this container's image, command, environment and mounts from the YAML of a Compose service.
+  ///
+  /// The services in `others` that it `extends` are read first.
   mutating func read(
     service: YAMLNode, among others: [(key: String, value: YAMLNode)],
     with placeholders: inout Placeholders

@@ -1,15 +1,16 @@
 import Text
 
-/// Collects the settings of the containers and the Spring applications that the files describe.
+/// Extracts settings of Kafka, PostgreSQL and the like from the containers and Spring applications in the user's files.
 extension DeploymentFiles {
-  /// The usual names of the products' configuration files; the user is warned if a container mounts one that was not
-  /// read.
+  /// The usual names of servers' configuration files; the user is warned if a container mounts one that they have not
+  /// given to Orrery.
   private static let mounted: [String] = [
     "server.properties", "postgresql.conf", "postgres.conf", "patroni.yml", "rabbitmq.conf",
     "cassandra.yaml", "flink-conf.yaml", "config.yaml",
   ]
 
-  /// Collects the settings of the containers that run a product's server.
+  /// Adds to `assignments` the settings in the variables and commands of the containers that run known servers, such as
+  /// Kafka or PostgreSQL.
   mutating func readServers() {
     let products: [String?] = containers.map { $0.product?.name }
     for (product, _) in Container.servers {
@@ -40,7 +41,8 @@ extension DeploymentFiles {
     }
   }
 
-  /// Collects the settings of Spring applications.
+  /// Adds to `assignments` the client settings of Spring applications, such as Kafka's `acks` from
+  /// `spring.kafka.producer.acks`.
   ///
   /// Each container that sets a Spring property is one application. If none does, all files together describe one.
   mutating func readApplications(in candidates: [Container], profiles: ProductValue?) {
@@ -71,7 +73,8 @@ extension DeploymentFiles {
     noteFiles(besideThoseOf: applications.flatMap(\.profiles.active))
   }
 
-  /// Records the further files that Spring would read with these profiles: imports, and the files of each profile.
+  /// Records the files that Spring would load besides the given ones: those of `spring.config.import`, and
+  /// `application-PROFILE.yml` and the like.
   private mutating func noteFiles(besideThoseOf profiles: [String]) {
     let imports: [ProductValue] = springDocuments.flatMap(\.values).filter {
       $0.name.hasPrefix("spring.config.import")
@@ -98,8 +101,10 @@ extension DeploymentFiles {
     }
   }
 
-  /// Records the environment variables and arguments that no product has read, to warn of those that look like
-  /// settings.
+  /// Adds to `assignments` the containers' variables and arguments that were not recognised, so that those which
+  /// resemble a setting get a warning.
+  ///
+  /// `loose` has the variables of the `.env` files.
   mutating func noteLeftovers(of containers: [Container], loose: [ProductValue]) {
     seen.formUnion(assignments.map { Self.identity(of: $0.value) })
     let embedding: [String] = [
@@ -130,9 +135,10 @@ extension DeploymentFiles {
     return Assignment.reconciled(services)
   }
 
-  /// Returns a key that is equal for a setting and for the word that it came from, such as `-Dname=value`.
+  /// Returns a string by which a setting is recognised as already read: its file, its line, and its name without `-D`
+  /// or `-c`.
   ///
-  /// The key consists of the position and the name without the option.
+  /// So the setting `name` and the argument `-Dname=value` that it came from have the same string.
   private static func identity(of value: ProductValue) -> String {
     let name: String = value.nameAsWritten
     let option: String = ["-c", "-D"].first(where: name.hasPrefix) ?? ""

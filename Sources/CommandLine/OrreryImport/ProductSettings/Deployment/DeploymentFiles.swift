@@ -1,19 +1,24 @@
 package import Text
 
-/// The files that configure a product indirectly: Spring's files, Compose files, Kubernetes manifests and `.env` files.
+/// The user's Compose files, Kubernetes manifests, Spring files and `.env` files, searched for settings of software
+/// such as Kafka or PostgreSQL.
 ///
 /// They are read together, since one may activate a profile of another or give values to its placeholders.
 package struct DeploymentFiles {
-  /// The settings and warnings that the files yield for one product.
+  /// The settings for one piece of software, such as Kafka, found in Compose, Kubernetes, Spring and `.env` files, with
+  /// warnings about them.
   package struct Reading {
-    /// The defaults that Spring gives the product's client, which the product's own configuration files override.
+    /// The defaults that Spring gives a Kafka or RabbitMQ client, such as `enable.auto.commit=false`; the client's own
+    /// configuration files override them.
     package var implied: [ProductValue] = []
-    /// The settings that the files give; later ones replace earlier ones.
+    /// The settings found in the files, under the software's own names, such as `num.partitions`; later ones replace
+    /// earlier ones.
     package var values: [ProductValue] = []
     package var warnings: [String] = []
   }
 
-  /// The custom resources of Kubernetes operators, each with the path below which it keeps a product's settings.
+  /// The custom resources of Kubernetes operators, such as Strimzi's `Kafka`, each with the YAML path of its settings
+  /// and the software that they configure.
   private static let resources: [(kind: String, prefix: String, product: RealProduct)] = [
     ("Kafka", "spec.kafka.config.", .kafka), ("KafkaTopic", "spec.config.", .kafka),
     ("KafkaConnect", "spec.config.", .debezium), ("KafkaConnector", "spec.config.", .debezium),
@@ -21,20 +26,23 @@ package struct DeploymentFiles {
     ("FlinkDeployment", "spec.flinkConfiguration.", .flink),
   ]
 
-  /// The given files that are no Spring, Compose, Kubernetes or `.env` files, and so count as a product's own
-  /// configuration.
+  /// The input files that are not Spring, Compose, Kubernetes or `.env` files, and so are taken for native
+  /// configuration such as `postgresql.conf`.
   package private(set) var others: [SourceText] = []
   /// The paths of the files that Compose or Spring would read beside the given ones, whether they exist or not.
   package var companions: [String] = []
   var assignments: [Assignment] = []
-  /// The files that a container or application refers to and the user has not listed, each with its product.
+  /// The configuration files that a container or Spring application refers to but the user has not given to Orrery,
+  /// each with the software that it is for.
   var unread: [(product: String, file: ProductValue)] = []
-  /// The normalized names of the variables and properties that Spring's placeholders refer to.
+  /// The names that placeholders such as `${app.acks}` in Spring's files refer to, in lower case and without
+  /// punctuation.
   var used: Set<String> = []
-  /// The normalized names of the variables that Compose's placeholders refer to.
+  /// The names that placeholders such as `${KAFKA_ACKS}` in Compose files refer to, in lower case and without
+  /// punctuation.
   var interpolated: Set<String> = []
-  /// The identities, from `identity(of:)`, of the environment variables and arguments that have already been read as
-  /// settings.
+  /// The containers' variables and arguments that have already been examined, each as its file, line and name, so that
+  /// none is reported twice.
   var seen: Set<String> = []
   let paths: [String]
 
@@ -43,7 +51,8 @@ package struct DeploymentFiles {
   private var variableFiles: [(path: String, values: [ProductValue])] = []
   var containers: [Container] = []
 
-  /// Reads the files together; `profiles` replaces what they say about Spring's active profiles.
+  /// Parses Compose, Kubernetes, Spring and `.env` files, and extracts their settings; `profiles`, if given, overrides
+  /// their `spring.profiles.active`.
   package init(_ files: [SourceText], profiles: ProductValue? = nil) throws(ScenarioError) {
     paths = files.map(\.file)
     for file in files { try sort(file) }
@@ -66,8 +75,10 @@ package struct DeploymentFiles {
     noteLeftovers(of: containers + [variables], loose: loose)
   }
 
-  /// Returns the settings that apply to a product, and a warning for each one that looks like a setting Orrery models
-  /// but does not apply.
+  /// Returns the settings that the files give one piece of software, such as Kafka, with a warning for each that looks
+  /// supported but takes no effect.
+  ///
+  /// `protocolName` names the built-in model, such as `log-broker`, which decides what is supported.
   package func reading(for product: RealProduct, in protocolName: String) -> Reading {
     var reading: Reading = Reading()
     guard others.count < paths.count else { return reading }
@@ -108,7 +119,7 @@ package struct DeploymentFiles {
 
 /// Recognises the kind of each file, and reads its containers.
 extension DeploymentFiles {
-  /// Adds a file to the documents of its kind, or to `others`.
+  /// Parses a file and stores it as a Compose, Kubernetes, Spring or `.env` file; any other file goes to `others`.
   private mutating func sort(_ file: SourceText) throws(ScenarioError) {
     guard !FileSyntax.isJSON(file), let syntax = FileSyntax(of: file), syntax != .ini else {
       return others.append(file)

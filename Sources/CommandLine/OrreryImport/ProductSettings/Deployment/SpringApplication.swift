@@ -1,6 +1,7 @@
 import Text
 
-/// The properties of a Spring Boot application: its files, and the variables and arguments that it starts with.
+/// A Spring Boot application's configuration, merged from files such as `application.yml`, its environment and its
+/// arguments, to find its client settings.
 struct SpringApplication {
   /// The settings of one document in a YAML or properties file of Spring.
   struct Document {
@@ -22,7 +23,8 @@ struct SpringApplication {
 
   let profiles: SpringProfiles
   private(set) var assignments: [Assignment] = []
-  /// The normalized names of the properties and variables that placeholders refer to.
+  /// The names that the application's placeholders, such as `${app.acks}`, refer to, in lower case and without
+  /// punctuation.
   private(set) var used: Set<String> = []
 
   /// Whether a name is a Spring Boot property.

@@ -1,11 +1,13 @@
 import Text
 
-/// The mapping from a Spring Boot property to the client setting that Orrery models for it, such as Kafka's `acks`.
+/// The mapping from one Spring Boot property, such as `spring.kafka.producer.acks`, to the client library's own
+/// setting, such as Kafka's `acks`.
 struct SpringBinding: Sendable {
   private let key: String
   private let product: RealProduct
   private let name: String
-  /// Converts the text of Spring's property into the product's spelling of that value.
+  /// Converts the value of the Spring property into the client library's spelling, such as `read-committed` into
+  /// `read_committed`.
   private let convert: @Sendable (String) -> String
 
   private init(
@@ -48,7 +50,8 @@ struct SpringBinding: Sendable {
         convert: constant),
     ] + ["simple", "direct"].flatMap(listener) + ["cassandra", "data.cassandra"].flatMap(requests)
 
-  /// Returns the bindings for a RabbitMQ listener of the type `simple` or `direct`.
+  /// Returns the mappings from Spring's `spring.rabbitmq.listener.TYPE.*` properties to RabbitMQ client settings;
+  /// `type` is `simple` or `direct`.
   ///
   /// Spring's mode `auto` acknowledges after the listener returns; AMQP's automatic acknowledgement is Spring's `none`.
   private static func listener(_ type: String) -> [SpringBinding] {
@@ -93,15 +96,20 @@ struct SpringBinding: Sendable {
 }
 
 extension SpringBinding {
-  /// Where Spring sets a Kafka client's setting, by rising precedence: `spring.kafka.properties`, a dedicated key, the
-  /// client's `properties`.
+  /// The three places where Spring can set a Kafka client's setting, by rising precedence.
+  ///
+  /// For `acks` they are `spring.kafka.properties.acks`, `spring.kafka.producer.acks` and
+  /// `spring.kafka.producer.properties.acks`.
   private enum Layer: CaseIterable { case common, named, own }
 
   private static let clients: [(prefix: String, product: RealProduct, names: [String])] = [
     ("spring.kafka.producer", RealProduct.kafkaProducer), ("spring.kafka.consumer", .kafkaConsumer),
   ].map { ($0, $1, $1.names(for: $1.protocols[0])) }
 
-  /// Translates Spring properties into products' settings, ordered so that later ones replace earlier ones.
+  /// Converts Spring properties into the settings of Kafka, RabbitMQ and Cassandra clients, such as
+  /// `spring.kafka.producer.acks` into `acks`.
+  ///
+  /// Later ones in the result replace earlier ones.
   static func assignments(of properties: [ProductValue]) -> [Assignment] {
     let type: String? = properties.last {
       $0.springPath(below: "spring.rabbitmq.listener.type") == ""
@@ -122,7 +130,8 @@ extension SpringBinding {
     return Layer.allCases.flatMap { layer in layered.filter { $0.0 == layer }.map(\.1) }
   }
 
-  /// Translates a Spring property that is not in the table of bindings, such as one below `spring.kafka.properties`.
+  /// Converts a Spring property that the table `all` lacks, such as `spring.kafka.properties.acks`, into client
+  /// settings, each with its precedence.
   private static func unnamed(_ property: ProductValue) -> [(Layer, Assignment)] {
     if let name = property.springPath(below: "spring.kafka.properties") {
       let owners: [RealProduct] = clients.filter { $0.names.contains(name) }.map(\.product)
@@ -148,7 +157,10 @@ extension SpringBinding {
     return other(property).map { (.common, $0) }
   }
 
-  /// Classifies a property that has no binding and is not for a Kafka client: as a typo, by its prefix, or as unknown.
+  /// Guesses which client an unsupported Spring property is for: from a supported name that it misspells, or a prefix
+  /// such as `spring.rabbitmq`.
+  ///
+  /// If neither tells, the result names no client.
   private static func other(_ property: ProductValue) -> [Assignment] {
     let keys: [String] = all.map(\.key).filter {
       abs($0.count - property.name.count) <= Resemblance.mostLengthDifference
@@ -170,8 +182,10 @@ extension SpringBinding {
     return [assignment] + property.mentions.map { Assignment($0, for: nil) }
   }
 
-  /// Returns the defaults in which Spring's listeners differ from the plain client, if the properties configure such a
-  /// listener.
+  /// Returns the client settings whose default Spring changes, such as Kafka's `enable.auto.commit=false`, unless
+  /// `given` sets them.
+  ///
+  /// Each is returned only if `properties` configure a Kafka consumer or RabbitMQ listener that it applies to.
   static func defaults(besides given: [Assignment], of properties: [ProductValue]) -> [Assignment] {
     let defaults: [(prefixes: [String], product: RealProduct, name: String, text: String)] = [
       (

@@ -1,17 +1,22 @@
 /// The active profiles of a Spring application, which decide what files and documents apply.
 struct SpringProfiles {
-  /// The most active profiles, which bounds the work for groups that name further groups.
+  /// The limit on the number of active Spring profiles, which bounds the work for profile groups that name further
+  /// groups.
   private static let mostProfiles: Int = 64
-  /// The most tokens of an expression that are evaluated, which bounds the depth of recursion.
+  /// The most tokens of a profile expression such as `prod & !eu` that are evaluated, which bounds the depth of
+  /// recursion.
   private static let mostTokens: Int = 64
 
-  /// The property that names the active profiles, which a product's section in the scenario may set too.
+  /// The name of the Spring property that lists the active profiles; the user may also set it in the `settings` of
+  /// Orrery's scenario file.
   static let key: String = "spring.profiles.active"
 
   /// The names of the active profiles; later ones take precedence.
   private(set) var active: [String] = []
 
-  /// Finds the active profiles and their groups in the properties that apply under every profile.
+  /// Works out the active profiles from `spring.profiles.active`, `.include`, `.default` and `.group.*`.
+  ///
+  /// `properties` are those of the application that apply whatever profile is active.
   init(_ properties: [ProductValue]) {
     let names: (String) -> [String] = { key in
       let own: [ProductValue] = properties.filter { $0.name.normalizedName == key.normalizedName }
@@ -37,7 +42,10 @@ struct SpringProfiles {
     }
   }
 
-  /// Returns the profile expressions of a document, of which one must hold for it to apply; none if it always applies.
+  /// Returns the profile expressions in a YAML or properties document's `spring.config.activate.on-profile` or
+  /// `spring.profiles`.
+  ///
+  /// Spring uses the document if one of them holds, or if there are none.
   static func conditions(of document: [ProductValue]) -> [String] {
     document.filter {
       ["springconfigactivateonprofile", "springprofiles"].contains(
@@ -52,7 +60,7 @@ struct SpringProfiles {
     return evaluate(&tokens)
   }
 
-  /// Evaluates tokens from left to right up to a closing parenthesis.
+  /// Evaluates the tokens of a profile expression such as `prod & !eu` from left to right, up to a closing parenthesis.
   ///
   /// Spring allows no mixture of `&` and `|` without parentheses, so neither binds tighter.
   private func evaluate(_ tokens: inout ArraySlice<Substring>) -> Bool {

@@ -2,7 +2,7 @@ import Determinism
 import Text
 
 extension RealProduct {
-  /// Cassandra's servers: the settings of `cassandra.yaml`, and the options of one keyspace and table.
+  /// Converts `cassandra.yaml`, and the options of one keyspace and table, into options of Orrery's model of Cassandra.
   static let cassandra: RealProduct = RealProduct(
     name: "cassandra", title: "Apache Cassandra 5.0: nodes, a keyspace and a table",
     protocols: ["dynamo"], syntax: .yaml
@@ -13,7 +13,8 @@ extension RealProduct {
     try settings.cassandraHintsAndTombstones()
   }
 
-  /// Cassandra's Java driver: its consistency levels and its request timeout.
+  /// Converts the consistency levels and request timeout of Cassandra's Java driver into options of Orrery's simulated
+  /// clients.
   static let cassandraDriver: RealProduct = RealProduct(
     name: "cassandra-driver", title: "Apache Cassandra's Java driver 4.18", protocols: ["dynamo"],
     syntax: .hocon
@@ -110,8 +111,10 @@ extension Translation {
     }
   }
 
-  /// Translates a consistency level into the simulated level that waits for as many replicas; the simulation has one
-  /// data centre.
+  /// Converts a Cassandra consistency level, such as `LOCAL_QUORUM`, into whichever of the model's `one`, `quorum` and
+  /// `all` waits for as many replicas.
+  ///
+  /// The model has one data centre.
   fileprivate mutating func cassandraLevel(_ level: ProductValue, isRead: Bool)
     throws(ScenarioError)
   {

@@ -2,7 +2,8 @@ import Determinism
 import Text
 
 extension RealProduct {
-  /// Debezium's connector for PostgreSQL, together with the Kafka Connect worker that runs it.
+  /// Converts the settings of Debezium's PostgreSQL connector, and of the Kafka Connect worker that runs it, into
+  /// options of Orrery's model of them.
   static let debezium: RealProduct = RealProduct(
     name: "debezium", title: "Debezium 3.6 for PostgreSQL, on Kafka Connect 4.0",
     protocols: ["derived-data"], syntax: .properties
@@ -26,7 +27,7 @@ extension RealProduct {
 }
 
 extension Translation {
-  /// The largest batch, or chunk of a snapshot, that the simulated connector accepts.
+  /// The largest `max.batch.size` or `incremental.snapshot.chunk.size` that Orrery's model of Debezium accepts.
   private static let largestBatch: Int64 = 1_000
 
   fileprivate mutating func debeziumOffsets(below connector: String) throws(ScenarioError) {
@@ -68,7 +69,8 @@ extension Translation {
     }
   }
 
-  /// Translates a batch size, capped at the simulated connector's limit.
+  /// Copies a Debezium size such as `max.batch.size` to the simulator option at `path`, capped at the model's limit,
+  /// `largestBatch`.
   ///
   /// A run's backlog stays below that limit, so a larger size would change nothing.
   fileprivate mutating func debeziumSize(
@@ -80,7 +82,10 @@ extension Translation {
     set(path, to: .integer(min(try size.integer(), Self.largestBatch)), from: size)
   }
 
-  /// Translates the settings of the connector's topic, which keeps the brokers' defaults where a value is unset or -1.
+  /// Converts Debezium's `topic.creation.default.replication.factor` and `.partitions` into options of the simulated
+  /// Kafka topic.
+  ///
+  /// Where one is unset or -1, the brokers' default stays.
   fileprivate mutating func debeziumTopic() throws(ScenarioError) {
     let options: KeyValuePairs<String, String> = [
       "replication.factor": "replication_factor", "partitions": "partitions",

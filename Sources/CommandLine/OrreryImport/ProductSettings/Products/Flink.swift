@@ -2,7 +2,8 @@ import Determinism
 import Text
 
 extension RealProduct {
-  /// Flink: its own configuration, and the options of its Kafka sink under their names in Flink SQL.
+  /// Converts Flink's configuration, and the Flink SQL options of its Kafka sink, into options of Orrery's model of
+  /// Flink.
   static let flink: RealProduct = RealProduct(
     name: "flink", title: "Apache Flink 2.0, with the sink of its Kafka connector 4.0",
     protocols: ["streams"], syntax: .yaml
@@ -25,7 +26,8 @@ extension Translation {
   /// The highest parallelism of an operator, and the most slots of a worker, that the simulated Flink accepts.
   private static let mostSubtasks: Int64 = 16
 
-  /// Translates the sink's delivery guarantee, and returns whether the sink writes in transactions.
+  /// Converts Flink's `sink.delivery-guarantee` into the kind of simulated sink, and returns whether it is
+  /// exactly-once, and so writes in transactions.
   fileprivate mutating func flinkSink() throws(ScenarioError) -> Bool {
     let guarantee: ProductValue = read(
       "sink.delivery-guarantee", "sink.semantic", default: "at-least-once")

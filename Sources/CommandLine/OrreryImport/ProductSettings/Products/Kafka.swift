@@ -2,9 +2,10 @@ import Determinism
 import Text
 
 extension RealProduct {
-  /// Kafka's servers: the settings of brokers, controllers and topics.
+  /// Converts the settings of Kafka's brokers, controllers and topics, as in `server.properties`, into options of
+  /// Orrery's model of Kafka.
   ///
-  /// The name that a setting has in a topic's configuration is an alias of the broker's name for it.
+  /// A topic's name for a setting, such as `retention.ms`, is an alias of the broker's, `log.retention.ms`.
   static let kafka: RealProduct = RealProduct(
     name: "kafka", title: "Apache Kafka 4.0: brokers and topics",
     protocols: ["log-broker", "derived-data", "streams"], syntax: .properties

@@ -2,7 +2,8 @@ import Determinism
 import Text
 
 extension RealProduct {
-  /// Kafka's Java producer: its acknowledgements, timeouts and transactions.
+  /// Converts the settings of Kafka's Java producer, such as `acks`, timeouts and transactions, into options of
+  /// Orrery's simulated producers.
   static let kafkaProducer: RealProduct = RealProduct(
     name: "kafka-producer", title: "Apache Kafka 4.0: the Java producer", protocols: ["log-broker"],
     syntax: .properties
@@ -22,7 +23,8 @@ extension RealProduct {
       "transaction.timeout.ms", default: "60000", to: "system.options.transaction_timeout")
   }
 
-  /// Kafka's Java consumer: its offsets, group membership and isolation level.
+  /// Converts the settings of Kafka's Java consumer for offsets, group membership and isolation into options of
+  /// Orrery's simulated consumers.
   static let kafkaConsumer: RealProduct = RealProduct(
     name: "kafka-consumer", title: "Apache Kafka 4.0: the Java consumer, with the classic protocol",
     protocols: ["log-broker"], syntax: .properties
@@ -41,7 +43,8 @@ extension RealProduct {
 }
 
 extension Translation {
-  /// Translates `acks` and `enable.idempotence`.
+  /// Converts a Kafka producer's `acks` and `enable.idempotence` into the simulator options `clients.acks` and
+  /// `clients.idempotence`.
   ///
   /// As in Kafka, `acks` other than `all` switch the default idempotence off, and are an error if idempotence was asked
   /// for.

@@ -2,7 +2,10 @@ import Determinism
 import Text
 
 extension RealProduct {
-  /// Patroni, the failover manager for PostgreSQL; its dynamic settings are also read below `bootstrap.dcs`.
+  /// Converts the YAML configuration of Patroni, PostgreSQL's failover manager, into options of Orrery's model of a
+  /// replicated database.
+  ///
+  /// Dynamic settings such as `ttl` are read both at the top level and below `bootstrap.dcs`.
   static let patroni: RealProduct = RealProduct(
     name: "patroni", title: "Patroni 4.1", protocols: ["replication", "derived-data"],
     syntax: .yaml, needs: "postgresql"
@@ -17,7 +20,8 @@ extension RealProduct {
 extension Translation {
   /// Patroni's minimum for `ttl`.
   private static let shortestLeaseSeconds: Int64 = 20
-  /// The cap on Patroni's `ttl`, a day, which no run reaches.
+  /// The cap that Orrery puts on Patroni's `ttl`, the length of the leader's lease: one day, which is longer than any
+  /// simulated run.
   private static let longestLeaseSeconds: Int64 = 86_400
   /// Patroni's minimum for `retry_timeout`.
   private static let shortestRetrySeconds: Int64 = 3
@@ -26,7 +30,8 @@ extension Translation {
     read(name, "bootstrap.dcs." + name, default: defaultText)
   }
 
-  /// Translates `ttl`, `loop_wait` and `retry_timeout`, and returns the length of the leader's lease.
+  /// Converts Patroni's `ttl`, `loop_wait` and `retry_timeout` into the simulated leader's lease, renewal interval and
+  /// timeout, and returns the lease.
   ///
   /// Patroni raises values to their minimums, and lowers them until `loop_wait + 2 * retry_timeout <= ttl`.
   fileprivate mutating func patroniLease() throws(ScenarioError) -> Nanoseconds {
@@ -50,7 +55,10 @@ extension Translation {
     return .seconds(lease)
   }
 
-  /// Translates the settings of `synchronous_mode`, and returns whether Patroni chooses the synchronous standbys.
+  /// Converts Patroni's `synchronous_mode` and related settings into the simulated database's rules for commits and
+  /// failover.
+  ///
+  /// Returns whether that mode is on, in which case Patroni chooses the synchronous standbys.
   fileprivate mutating func patroniSynchronousMode() throws(ScenarioError) -> Bool {
     let mode: ProductValue = dynamic("synchronous_mode", default: "off")
     let strict: ProductValue = dynamic("synchronous_mode_strict", default: "false")
@@ -81,7 +89,8 @@ extension Translation {
     return true
   }
 
-  /// Returns how many nodes of a kind, such as `server`, the scenario has; nil if it does not give that as one number.
+  /// Returns how many simulated machines of a kind, such as `server`, the scenario file asks for; nil if it does not
+  /// give one plain number.
   private func nodes(of role: String) -> Int64? {
     guard case .integer(let count) = document[["system", "roles", role]]?.kind else { return nil }
     return Int64(clamping: max(count, 0))

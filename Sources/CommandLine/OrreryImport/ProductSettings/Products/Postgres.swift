@@ -2,7 +2,9 @@ import Determinism
 import Text
 
 extension RealProduct {
-  /// PostgreSQL's servers, which all get the same settings, since each of them may become the primary.
+  /// Converts the parameters of `postgresql.conf` into options of Orrery's model of a replicated database.
+  ///
+  /// All simulated servers get the same values, since each of them may become the primary.
   static let postgresql: RealProduct = RealProduct(
     name: "postgresql", title: "PostgreSQL 18", protocols: ["replication", "derived-data"],
     syntax: .conf
@@ -20,11 +22,14 @@ extension RealProduct {
   }
 }
 
-/// Says whether PostgreSQL's parameters come from Patroni's file, and what Patroni has already decided.
+/// What the conversion of PostgreSQL's parameters into simulator options must know about Patroni, the failover manager
+/// that may run the servers.
 struct PostgresContext {
-  /// Whether the parameters stand in Patroni's file; their defaults are then left to the section `postgresql`.
+  /// Whether the parameters are read from Patroni's YAML file and not `postgresql.conf`; if so, unset ones get their
+  /// defaults later, when PostgreSQL's own settings are converted.
   let isInPatroni: Bool
-  /// The length of the leader's lease, if Patroni or the scenario has set one.
+  /// How long the primary's leader lock lasts without renewal, from Patroni's `ttl` or the scenario file's `lease`; nil
+  /// if neither sets it.
   let lease: Nanoseconds?
   /// Whether Patroni overwrites `synchronous_standby_names`.
   let managesStandbys: Bool
@@ -34,7 +39,8 @@ extension Translation {
   /// The number of missed heartbeats after which the simulated primary counts a standby as lost.
   private static let heartbeatsPerTimeout: Int64 = 6
 
-  /// The path of the database's options in the scenario, with a final dot.
+  /// The prefix of the simulated database's options in Orrery's scenario file, such as `system.options.`, to which an
+  /// option's name is appended.
   var database: String { hasConnector ? "system.options.database." : "system.options." }
 
   private var hasConnector: Bool { protocolName == "derived-data" }
@@ -69,7 +75,10 @@ extension Translation {
     return read("postgresql.parameters." + name, "bootstrap.dcs.postgresql.parameters." + name)
   }
 
-  /// Translates the settings of synchronous commits, and returns whether commits are known to wait for no standby.
+  /// Converts PostgreSQL's `synchronous_commit` and `synchronous_standby_names` into the simulated database's rule for
+  /// acknowledging commits.
+  ///
+  /// Returns whether commits are known to wait for no standby.
   private mutating func postgresCommit(_ context: PostgresContext) throws(ScenarioError) -> Bool {
     var wait: String? = databaseOption("synchronous_commit")
     if let commit = parameter("synchronous_commit", default: "on", context) {
@@ -108,8 +117,8 @@ extension Translation {
     return wait == "local" || applied == "async"
   }
 
-  /// Translates `wal_sender_timeout`, or Patroni's lease if that is shorter, into the time after which a standby counts
-  /// as lost.
+  /// Converts PostgreSQL's `wal_sender_timeout`, or Patroni's `ttl` if that is shorter, into the silence after which a
+  /// simulated standby counts as lost.
   private mutating func postgresTimeout(_ context: PostgresContext) throws(ScenarioError) {
     guard let value = parameter("wal_sender_timeout", default: "60s", context) else { return }
     let timeout: Nanoseconds = try value.duration(unit: .milliseconds(1))

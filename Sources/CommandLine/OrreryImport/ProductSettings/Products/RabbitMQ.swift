@@ -2,7 +2,9 @@ import Determinism
 import Text
 
 extension RealProduct {
-  /// RabbitMQ's servers: `rabbitmq.conf`, and the arguments and policy of one queue, also as the HTTP API writes them.
+  /// Converts `rabbitmq.conf`, and the arguments and policy of one queue, into options of Orrery's model of RabbitMQ.
+  ///
+  /// The queue's settings may also have the form in which RabbitMQ's HTTP API writes them.
   static let rabbitMQ: RealProduct = RealProduct(
     name: "rabbitmq", title: "RabbitMQ 4.1: nodes, and a queue's arguments and policy",
     protocols: ["queue-broker"], syntax: .conf
@@ -13,7 +15,8 @@ extension RealProduct {
     try settings.rabbitConsumers()
   }
 
-  /// RabbitMQ's clients: the choices that an application makes in its calls to an AMQP 0-9-1 library.
+  /// Converts what an application chooses in its AMQP 0-9-1 library, such as publisher confirms and prefetch, into
+  /// options of Orrery's simulated clients.
   static let rabbitMQClient: RealProduct = RealProduct(
     name: "rabbitmq-client", title: "RabbitMQ 4.1: AMQP 0-9-1 publishers and consumers",
     protocols: ["queue-broker"], syntax: .properties
@@ -40,8 +43,8 @@ extension RealProduct {
   }
 }
 
-/// A queue's kind of replication (`classic`, `mirrored` or `quorum`), its number of brokers, and the setting that
-/// decides that number.
+/// How a RabbitMQ queue is replicated (`classic`, `mirrored` or `quorum`), on how many brokers, and which of the user's
+/// settings decided that number.
 private struct RabbitQueue {
   let replication: String
   let brokers: Int64
@@ -187,7 +190,7 @@ extension Translation {
     }
   }
 
-  /// Marks some settings as having no effect, so that the user gets a warning with the reason.
+  /// Attaches the warning "has no effect", with a reason, to each of the given RabbitMQ settings that is not nil.
   private mutating func ignore(_ values: ProductValue?..., because reason: String) {
     for case let value? in values { remark(on: value, saying: "has no effect: \(reason)") }
   }
