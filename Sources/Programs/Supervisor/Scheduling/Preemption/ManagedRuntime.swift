@@ -27,17 +27,21 @@ extension TracedProcess {
   var runtime: ManagedRuntime? { code.lazy.compactMap(\.table.runtime).first }
 }
 
-/// Receives the reports of the hooks in CPython and the JVM.
+/// Receives the reports of the hooks that Orrery loads into CPython and the JVM in order to delay threads in
+/// application code.
 ///
-/// A hook reports that a thread has reached a preemption site by calling `access` on `/orrery/site/FUNCTION|FILE|LINE`.
+/// A hook reports that a thread has reached a point where it may be delayed by calling `access` on
+/// `/orrery/site/FUNCTION|FILE|LINE`.
 extension SimulatedKernel {
   private static let siteFolder: [UInt8] = Array("/orrery/site/".utf8)
   /// The system call that libc makes for `access`, and which of its arguments is the path.
   private static let access: (name: String, path: Int) =
     CallNumbers.hasOldCalls ? ("access", 0) : ("faccessat", 1)
 
-  /// Handles a trapped system call by which a CPython or JVM hook reports a preemption site; returns true if the thread
-  /// is delayed there.
+  /// Handles the fake `access` call by which Orrery's hook in CPython or the JVM offers to delay a thread; returns true
+  /// if the thread is then delayed.
+  ///
+  /// It returns false for any other system call.
   func stallsAtHook(_ thread: TracedThread) -> Bool {
     guard let stalls, host?.plan.breakpoints.preempts == true,
       thread.call?.row.name == Self.access.name,
@@ -61,8 +65,8 @@ extension SimulatedKernel {
     return true
   }
 
-  /// Records in the current `ProgramStep` that a runtime such as CPython has started a thread, or (`isPreempted`) that
-  /// Orrery's hook in it can preempt threads.
+  /// Notes in the simulated machine's output that a runtime such as CPython has started a thread or, with
+  /// `isPreempted`, that Orrery's hook for delaying its threads has loaded.
   func noteRuntime(of thread: TracedThread, isPreempted: Bool) {
     guard breakpoints?.preempts == true, thread.process.traits.command == nil,
       let runtime = thread.process.runtime

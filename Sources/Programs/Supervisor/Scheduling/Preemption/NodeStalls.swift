@@ -4,21 +4,22 @@ import OrreryCapture
 import OrreryLinux
 import OrreryPlatform
 
-/// Decides and records the stalls of one node, which are delays of single threads that provoke races; it outlasts
-/// crashes.
+/// Decides and records the delays (stalls) injected into single threads of one simulated machine (node) to provoke
+/// races; it survives the machine's crashes.
 ///
-/// A stall is keyed by its site in the code, its thread and that thread's count of arrivals there, so that a rerun can
-/// keep some stalls and omit the others.
+/// A stall is identified by its place in the code, its thread and that thread's count of arrivals there, so that a
+/// rerun can keep some stalls and omit the others.
 final class NodeStalls {
-  /// The most stalls that are recorded for one run, which bounds the memory of the recording.
+  /// The most injected thread delays that are recorded for one run's failure report, which bounds the memory of the
+  /// recording.
   private static let mostRecorded: Int = 100_000
-  /// The number of time slices of other threads after which a starved thread is released, since they then probably poll
-  /// for it.
+  /// The number of time slices that other threads may get while one is deliberately starved; then it is released, since
+  /// they are probably polling for it.
   private static let mostTurnsOfOthers: Int = 2_000
-  /// The most functions that are recorded as run by other threads during one stall; a failure's report names only the
-  /// first few.
+  /// The most functions that are recorded as run by other threads while one thread is delayed; a failure's report names
+  /// only the first few.
   private static let mostRivals: Int = 4
-  /// The keys used in place of a `Site`'s key for stalls at a thread's creation, before its time slices, and at a
+  /// The IDs that stand in for a code location when a thread is delayed at its creation, before a time slice, or at a
   /// server's restart.
   private static let (birthKey, turnKey, restartKey): (UInt64, UInt64, UInt64) = (0, 1, 2)
 
@@ -30,7 +31,8 @@ final class NodeStalls {
   private var draw: Draw
   private let node: Int
   private var counts: [SIMD2<UInt64>: UInt64] = [:]
-  /// The recorded stalls that have not ended yet, each with its index in the capture's list of stalls.
+  /// The injected thread delays that are still in progress, each with its index in the run's recording, the ID of the
+  /// delayed thread or goroutine, and its end.
   private var open: [(index: Int, actor: UInt64, end: ProgramInstant)] = []
 
   init(of node: Int, in plan: BreakpointPlan, seed: UInt64) {
@@ -43,7 +45,8 @@ final class NodeStalls {
     Randomness(seed: seed).draw(.nodeChoice, 7 << 32 | UInt64(node), 1)
   }
 
-  /// Draws the node's stall policy again from a run's own seed, after a boot that several seeds share.
+  /// Redoes the random choices of how to delay threads from a run's own seed, when the run resumes from a boot that
+  /// several seeds share.
   func drawAnew(from seed: UInt64, by plan: BreakpointPlan) {
     draw = Self.draw(of: node, from: seed)
     policy = StallPolicy(by: draw.purpose(1))
@@ -51,10 +54,11 @@ final class NodeStalls {
     slowness = plan.slowNodes.contains(node) ? Slowness(of: seed) : nil
   }
 
-  /// Returns how long a thread or goroutine is stalled at a site that it has reached, or nil if it passes.
+  /// Returns how long to delay a thread or goroutine (`actor`) that has reached a lock, call or memory access (`site`),
+  /// and records that; nil to let it go on.
   ///
-  /// `isManaged` says that the actor is a goroutine or a thread of Python or Java, whose runtime also has threads of
-  /// its own, which reach no sites.
+  /// `isManaged` says that it is a goroutine or a thread of Python or Java, whose runtime also has threads of its own,
+  /// which reach no such places.
   func stall(of actor: Actor, at site: Site, isManaged: Bool, in kernel: SimulatedKernel)
     -> Nanoseconds?
   {
@@ -71,7 +75,8 @@ final class NodeStalls {
     )
   }
 
-  /// Notes that a thread was born or has executed a program, which may make it the thread that `Slowness` starves.
+  /// Notes that a thread was created or has called `exec`, at which point it may be picked at random to be starved of
+  /// CPU.
   func noteStart(of thread: TracedThread, in kernel: SimulatedKernel) {
     let isSibling: Bool = thread.identifier != thread.process.identifier
     if isSibling { kernel.noteRuntime(of: thread, isPreempted: false) }
@@ -86,7 +91,7 @@ final class NodeStalls {
     thread.stall(until: kernel.clock.now + Slowness.headStart)
   }
 
-  /// Stalls a restarted server before its first instruction in some seeds, and returns whether it did.
+  /// Delays a restarted server before its first instruction, for some seeds, and returns whether it did.
   ///
   /// Loading takes no virtual time, so no fault could otherwise end a server before it has begun its recovery.
   private func holdsRestart(of thread: TracedThread, in kernel: SimulatedKernel) -> Bool {
@@ -126,7 +131,7 @@ final class NodeStalls {
     return true
   }
 
-  /// Decides whether a thread is stalled right after its futex call has woken another; returns true if so.
+  /// Decides whether a thread is delayed right after its futex call has woken another thread; returns true if so.
   ///
   /// This is needed because the waking thread may not be scheduled again before the woken one needs its work.
   func holds(_ thread: TracedThread, after treatment: Treatment, in kernel: SimulatedKernel) -> Bool
@@ -139,9 +144,10 @@ final class NodeStalls {
     return holds(thread, in: kernel)
   }
 
-  /// Ends the stall of a starved thread early if the other threads keep being scheduled.
+  /// Ends the delay of a deliberately starved thread early, and starves no more, once the other threads have had
+  /// `mostTurnsOfOthers` time slices.
   ///
-  /// If they poll for it, a stall of seconds would cost millions of calls.
+  /// They are then probably polling for it, and a delay of seconds would cost millions of system calls.
   private func releaseIfPolled(in kernel: SimulatedKernel) {
     starved?.turns += 1
     guard let (identifier, turns) = starved, turns > Self.mostTurnsOfOthers else { return }

@@ -1,51 +1,57 @@
 #if os(Linux)
 import Determinism
 
-/// Tracks which functions of a node have run, and rations the breakpoint hits that preemption may spend in them.
+/// Tracks which functions have run on a simulated machine (node), and limits how often the breakpoints that delay
+/// threads in them may be hit.
 ///
 /// A hit costs about as much as two system calls. So a node has a credit of hits, which its system calls renew. Each
 /// site (a place where a thread can be delayed) also has a budget: the number of hits for which it keeps its
 /// breakpoint.
 struct SiteSearch {
-  /// The number of breakpoint hits that a node may spend from its start, which covers a short test at the price of
-  /// about 4,000 system calls.
+  /// The number of breakpoint hits that a simulated machine is allowed at first, which covers a short test and costs as
+  /// much as about 4,000 system calls.
   private static let firstCredit: Int = 2_000
-  /// The number of thread time slices that earn a node one more breakpoint hit, so hits slow a long run by about an
-  /// eighth.
+  /// The number of thread time slices after which a simulated machine is allowed one more breakpoint hit, so that hits
+  /// slow a long run by about an eighth.
   private static let turnsPerHit: Int = 16
-  /// The number of earned hits after which the lock functions of libraries, which are hit very often, get their
-  /// breakpoints again.
+  /// How often the lock functions of libraries, which are called very often, get their breakpoints back: once per this
+  /// many newly allowed breakpoint hits.
   private static let hitsPerLibraryRound: Int = 16
-  /// The least number of hits for which a lock or a call of `exit` keeps its breakpoint.
+  /// The least number of hits after which the breakpoint at a lock or a call of `exit` is removed.
   private static let lockBudget: Int = 16
-  /// The least number of hits for which a site other than a lock or an exit keeps its breakpoint.
+  /// The least number of hits after which the breakpoint at a memory access or an ordinary call is removed.
   ///
-  /// There are far more such sites than locks.
+  /// There are far more of these than locks.
   private static let plainBudget: Int = 8
-  /// The number of different hit limits that a site can draw, each twice the last, so that sites do not all lose their
-  /// breakpoints together.
+  /// The number of hit limits, each twice the last, from which each breakpoint picks one at random, so that they are
+  /// not all removed together.
   private static let budgetSizes: UInt64 = 4
-  /// The cap on a site's remaining hits once the node has spent its `credit`, applied at each hit before the division
-  /// by `budgetDivisorInDebt`.
+  /// The cap on one breakpoint's remaining hits once the simulated machine has used up its total allowance of hits
+  /// (`credit`).
+  ///
+  /// It is applied at each hit, before the division by `budgetDivisorInDebt`.
   private static let largestBudgetInDebt: Int = 64
-  /// The number by which each hit divides a site's remaining hits once the node has spent its `credit`.
+  /// The number by which each hit divides a breakpoint's remaining hits once the simulated machine has used up its
+  /// total allowance of hits (`credit`).
   ///
-  /// With this value, the site loses its breakpoint within three hits.
+  /// With this value, the breakpoint is removed within three hits.
   private static let budgetDivisorInDebt: Int = 8
-  /// The largest exponent of `depth`, which is a power of 4.
+  /// The largest n for the random factor 4^n (`depth`) by which a run multiplies its allowance of breakpoint hits.
   private static let deepestLevel: Int = 8
-  /// The number of sites other than locks up to which all get breakpoints.
+  /// The number of memory accesses and ordinary calls, in the functions that have run, up to which all of them get
+  /// breakpoints.
   ///
-  /// With more, each gets one with a chance of this number in their count.
+  /// With n of them beyond that, each gets one with a chance of this number in n.
   private static let fewSites: UInt64 = 500
 
   private var draw: Draw
   private(set) var credit: Int = 0
-  /// The factor by which this seed multiplies the breakpoint hits allowed to the node and to each site.
+  /// The random factor by which this run multiplies the breakpoint hits allowed, both in total and for each breakpoint.
   ///
-  /// Rare seeds have a large factor, so that a site's late hits are reachable too.
+  /// Rare seeds have a large factor, so that a thread can also be delayed at a place that it has already passed many
+  /// times.
   private var depth: Int = 1
-  /// The offsets of the functions that have run on the node, for each file.
+  /// The offsets of the functions that have run on the simulated machine, for each executable or library.
   private var reached: [ObjectIdentifier: (known: Set<Int>, inOrder: [Int])] = [:]
   private var (plainSites, draws, turns): (UInt64, UInt64, Int) = (0, 0, 0)
 
@@ -76,17 +82,21 @@ struct SiteSearch {
     return true
   }
 
-  /// Returns the offsets of up to `count` random functions that have run, or none if the node may spend no more
-  /// breakpoint hits.
+  /// Picks up to `count` random functions of an executable or library that have run, to get their breakpoints back, and
+  /// returns their offsets.
+  ///
+  /// It picks none if the allowance of breakpoint hits is used up.
   mutating func sample(_ count: Int, of table: SiteTable) -> [Int] {
     guard credit > 0, let all = reached[ObjectIdentifier(table)]?.inOrder else { return [] }
     return all.count <= count
       ? all : (0..<count).map { _ in all[Int(nextDraw().below(UInt64(all.count)))] }
   }
 
-  /// Draws for how many hits a site keeps its breakpoint; that is zero for most memory accesses of a large program.
+  /// Picks at random after how many hits the breakpoint at a place in the code is removed; 0 means none is set, as for
+  /// most memory accesses of a large program.
   ///
-  /// A site's first draw (`isFirst`) is keyed by the site alone, so that it stays the same when a rerun omits stalls.
+  /// The first pick for a place (`isFirst`) depends only on the seed and the place, so that it stays the same when a
+  /// rerun omits some thread delays.
   mutating func budget(of site: Site, isFirst: Bool) -> Int {
     let siteDraw: Draw = isFirst ? draw.purpose(site.key) : nextDraw()
     let isLock: Bool = site.kind == .synchronization || site.kind == .exit
@@ -95,10 +105,10 @@ struct SiteSearch {
     return depth * (least << siteDraw.purpose(1).below(Self.budgetSizes))
   }
 
-  /// Takes one breakpoint hit off the node's `credit`, and returns for how many more hits the site keeps its
-  /// breakpoint.
+  /// Counts one breakpoint hit against the simulated machine's total allowance (`credit`), and returns how many hits
+  /// that breakpoint has left.
   ///
-  /// `budget` is that number before this hit. Without credit, it runs out within a few hits.
+  /// `budget` is that number before this hit. Once the allowance is used up, it falls to zero within a few hits.
   mutating func pay(from budget: Int) -> Int {
     credit = max(credit - 1, -Self.firstCredit)
     return credit > 0
@@ -107,7 +117,8 @@ struct SiteSearch {
 
   var isTurnOfLibraries: Bool { turns.isMultiple(of: Self.hitsPerLibraryRound * Self.turnsPerHit) }
 
-  /// Counts a thread's time slice, and returns true if that has earned the node a breakpoint hit which it can spend.
+  /// Counts a thread's time slice, and returns true if that has raised the allowance of breakpoint hits (`credit`) by
+  /// one and it is now positive.
   mutating func noteTurn() -> Bool {
     turns += 1
     guard turns.isMultiple(of: Self.turnsPerHit) else { return false }

@@ -2,8 +2,10 @@
 import Determinism
 import OrreryLinux
 
-/// Keeps breakpoints at the preemption sites of the functions that a program runs, and makes threads wait there when
-/// `NodeStalls` delays them.
+/// Sets breakpoints at the locks, calls and memory accesses (sites) of the functions that a program runs, and makes
+/// threads wait there to provoke races.
+///
+/// `NodeStalls` decides which threads wait, and for how long.
 ///
 /// Once the program has a second thread, every function gets a breakpoint for its first entry, which sets the
 /// breakpoints at its sites. A delayed (held) thread stands before its breakpoint, and so hits that again when it goes
@@ -24,20 +26,22 @@ final class SiteWatch {
   ///
   /// Each hits its breakpoint again whenever another does, so more would be slow.
   private static let mostGoroutinesHeld: Int = 8
-  /// The shortest sleep of a thread whose goroutine is delayed at a breakpoint; each waking costs a breakpoint hit.
+  /// The shortest sleep of an OS thread whose goroutine is being delayed at a breakpoint; each waking costs a
+  /// breakpoint hit.
   private static let leastSlice: Nanoseconds = .microseconds(20)
   /// How long a thread whose goroutine is delayed at a breakpoint sleeps at first; later it sleeps for half of the time
   /// since the delay began.
   ///
   /// Its other goroutines cannot run meanwhile, so longer sleeps would save hits but delay those too.
   private static let firstSlice: Nanoseconds = .milliseconds(1)
-  /// How long after its end a delay is forgotten if its thread or goroutine has not come back, since the process may
-  /// have ended.
+  /// How long the record of a delay at a breakpoint is kept after the delay ends, if the thread or goroutine never
+  /// resumes, as when its process has ended.
   private static let holdExpiry: Nanoseconds = .seconds(1)
-  /// How many functions get the breakpoints at their sites back when a thread is created, since it may race with any of
-  /// them.
+  /// How many random functions get their used-up breakpoints back when a thread is created, since the new thread may
+  /// race with any code that has run.
   private static let functionsPerBirth: Int = 32
-  /// The most hits beyond its limit for which a breakpoint stays because a goroutine is still delayed at it.
+  /// How many hits beyond its limit a breakpoint may take before it is removed, while a goroutine is still being
+  /// delayed at it.
   private static let mostOverdraft: Int = 32
 
   private unowned let kernel: SimulatedKernel
@@ -99,8 +103,8 @@ final class SiteWatch {
     }
   }
 
-  /// Handles a thread's hit of the breakpoint at an offset in one of its loaded files, and says whether the thread is
-  /// delayed there.
+  /// Handles a thread's hit of the breakpoint at an offset in one of its executable or library files, and returns
+  /// whether it must wait there or may go on.
   func hit(at offset: Int, inFile index: Int, by thread: TracedThread) -> Verdict {
     let process: TracedProcess = thread.process
     guard process.code[index].isWatched, let table = process.code[index].sites else {
@@ -135,10 +139,10 @@ final class SiteWatch {
     return .passes(keepsBreakpoint: false)
   }
 
-  /// Returns the preemption site that a breakpoint hit counts for; a library's lock function has a separate site for
-  /// each caller.
+  /// Returns the code location to which a breakpoint hit is attributed: `site` itself, or for a library's lock function
+  /// a separate location for each caller.
   ///
-  /// It is nil if the calling instruction is a site itself.
+  /// It is nil if the caller is unknown, or if the calling instruction can have a breakpoint of its own.
   private func called(_ site: Site, of table: SiteTable, by thread: TracedThread) -> Site? {
     guard table.entries.isEmpty, site.kind != .exit else { return site }
     guard let caller = thread.registers.returnAddress(reading: { thread.read(Pointer($0)) }),
@@ -150,7 +154,8 @@ final class SiteWatch {
       function: "\(site.function) of \(code.table.name)")
   }
 
-  /// Begins or continues the stall of a thread or goroutine at a site; returns nil if it may pass.
+  /// Begins or continues the delay of a thread or goroutine that has hit a breakpoint; returns what the scheduler is to
+  /// do with the thread, or nil if it is not delayed.
   private func hold(_ actor: Actor, at site: Site?) -> Preemptor.Outcome? {
     let (now, thread): (ProgramInstant, TracedThread) = (kernel.clock.now, actor.thread)
     if let index = holds.firstIndex(where: { $0.actor == actor.key }) {

@@ -10,16 +10,16 @@ import Determinism
 /// Victims are chosen with a chance that falls as 1 / n, because the length of the run is not known beforehand: a
 /// short test probably gets one, and a long one only a few more. A change of any number changes what a seed does.
 struct Slowness {
-  /// How long a new thread that is chosen for starving waits at its start, so that its parent first gets to whatever it
-  /// does next.
+  /// How long a new thread that is picked to be starved of CPU waits at its start, so that its parent runs ahead to its
+  /// next operation.
   static let headStart: Nanoseconds = .microseconds(100)
-  /// One seed in this many starves anything; the others test the program at its usual speed.
+  /// The odds, 1 in this number, that a run's seed starves threads of CPU at all; other runs test the program at its
+  /// usual speed.
   private static let seedOneIn: UInt64 = 4
-  /// The total delay after which a node's threads are starved no more.
+  /// The total delay that may be injected to starve the threads of one simulated machine.
   ///
-  /// Delays before time slices and delays at preemption sites each have a total of this size.
-  ///
-  /// A larger total would outlast longer sleeps, but would also make more sound timeouts expire.
+  /// Delays before time slices and delays at points in the application's code each have a total of this size. A larger
+  /// total would outlast longer sleeps, but would also make more sound timeouts expire.
   private static let budget: Nanoseconds = .seconds(4)
   /// The number of time slices after which a starved thread is released, so that another can be starved.
   private static let mostTurns: Int = 24
@@ -27,32 +27,39 @@ struct Slowness {
   private static let shortestSlice: Nanoseconds = .milliseconds(16)
   /// The number of possible lengths of a starved thread's wait; each is twice the last, so the longest is 2 s.
   private static let sliceLengths: UInt64 = 8
-  /// The weight w with which the nth thread to start is starved if `isEager` is set: the chance is w in n + 2.
+  /// The weight w in the chance, w in n + 2, that the nth thread to start is picked for starving, in runs that favour
+  /// early threads (`isEager`).
   ///
-  /// So such a seed starves the first thread for certain. Other seeds use a weight of 1.
+  /// So such a run starves the first thread for certain. Other runs use a weight of 1.
   private static let eagerWeight: UInt64 = 3
-  /// The factor that makes it rare for starving to begin at a time slice instead of at a thread's start.
+  /// The factor in the odds against picking an already running thread for starving, which keeps that rarer than picking
+  /// one at its start.
   ///
   /// Unless `isEager` is set, the node's nth time slice picks its thread with a chance of 1 in
   /// `turnRarity * (n + turnOffset)`. That is about one starved thread in the first 150,000 slices, and one in seven
   /// runs has one in its first 100.
   private static let turnRarity: UInt64 = 8
-  /// The number of time slices after which the chance that a slice begins the starving of its thread has halved.
+  /// The number of time slices on a simulated machine after which the chance of picking the next scheduled thread for
+  /// starving has halved.
   private static let turnOffset: UInt64 = 50
 
-  /// Whether this seed starves the first thread that starts for certain, and picks threads only when they start.
+  /// Whether this run is certain to starve the first thread that starts, and picks threads for starving only at their
+  /// start, never later.
   private let isEager: Bool
   private weak var victim: TracedThread?
   /// How long the starved thread waits before each of its time slices.
   private var slice: Nanoseconds = .zero
   private var turnsLeft: Int = 0
-  /// How much more delay may be injected: before threads' time slices, and at preemption sites in the code.
+  /// How much more delay may be injected to starve threads: before their time slices (`threads`), and at points in the
+  /// application's code (`sites`).
   private var left: (threads: Nanoseconds, sites: Nanoseconds) = (budget, budget)
   private var (starts, turns): (UInt64, UInt64) = (0, 0)
-  /// The keys of the goroutines and the threads of Python or Java that have reached a preemption site.
+  /// The IDs of the goroutines and Python or Java threads that have reached the application's code, and so had their
+  /// one chance to be delayed there.
   private var actors: Set<UInt64> = []
 
-  /// Creates the state for a seed that starves threads, or returns nil for the three in four that do not.
+  /// Sets up the starving of threads for a run with this seed, or returns nil for the three seeds in four that starve
+  /// none.
   ///
   /// The seed is not hashed, so any four seeds in a row have one that starves threads. Half of those set `isEager`.
   init?(of seed: UInt64) {
@@ -60,7 +67,8 @@ struct Slowness {
     isEager = seed / Self.seedOneIn % 4 < 2
   }
 
-  /// Stops delaying threads before their time slices; delays at preemption sites go on.
+  /// Stops starving threads before their time slices for the rest of the run; the one-off delays of new goroutines and
+  /// Python or Java threads go on.
   mutating func end() { left.threads = .zero }
 
   private func picks(start number: UInt64, by draw: Draw) -> Bool {
@@ -104,10 +112,10 @@ struct Slowness {
     return slice
   }
 
-  /// Returns how long a goroutine, or a thread of Python or Java, waits at the first preemption site that it reaches,
-  /// or nil if it goes on at once.
+  /// Returns how long to delay a goroutine, or a Python or Java thread, when it first reaches the application's code;
+  /// nil later, or if it is not picked.
   ///
-  /// Such an actor counts as started when it first comes to the application's code.
+  /// That moment counts as its start.
   mutating func stall(atSiteOf actor: Actor, by draw: Draw) -> Nanoseconds? {
     guard left.sites > .zero, actors.insert(actor.key).inserted, actors.count > 1,
       picks(start: UInt64(actors.count + 1), by: draw)

@@ -1,7 +1,8 @@
 #if os(Linux)
 import Determinism
 
-/// Decides whether a thread that arrives at a `Site` is delayed there, and for how long, in order to provoke races.
+/// Decides whether a thread is delayed at a site (a lock, call or memory access that has a breakpoint), and for how
+/// long, to provoke races.
 ///
 /// An arrival is called a hit, and a delay a stall. Computing takes no virtual time, so even a short stall lets the
 /// other threads run until they wait. No one strategy finds every race, so each seed draws one of four for each node.
@@ -11,100 +12,126 @@ import Determinism
 /// a race against the time that stalls take. A change of any of them changes what a seed does.
 struct StallPolicy {
   private enum Strategy {
-    /// Independent stalls of any length; a thread's first arrival at a lock stalls with a chance of 1 in `oneIn`.
+    /// Each arrival of a thread at a breakpoint is delayed independently, for a random time; its first arrival at a
+    /// lock has a chance of 1 in `oneIn`.
     case scattered(oneIn: UInt64)
-    /// Short stalls of similar lengths at most arrivals at sites, so that threads advance in a close, random order.
+    /// Threads get short delays of similar lengths at most breakpoints, so that they advance close together in a random
+    /// order.
     ///
-    /// Stalls of very different lengths rarely give an order that needs two thread switches.
+    /// Delays of very different lengths rarely give an order that needs two thread switches.
     case interleaved(isAtLocksOnly: Bool)
     /// Each thread has a priority, which drops at a few random points; the lower it is, the longer the thread waits at
     /// each lock.
     ///
     /// This follows PCT (probabilistic concurrency testing), with delays in place of a strict order.
     case priorities
-    /// A site closes for a while like a gate: every thread that arrives waits there, while the others go on.
+    /// A random place in the code closes for a while like a gate: every thread that arrives there waits, while the
+    /// others go on.
     case gates
   }
 
-  /// The lengths of stalls, as exponents: 0 stands for a microsecond, and each step doubles that.
+  /// Bounds on the delays injected into threads, as exponents: n stands for 2^n microseconds.
   ///
   /// The width of a race's window is unknown, so a drawn length is uniform in its exponent.
   private enum Exponent {
-    /// Drawn exponents are below this, so the longest drawn stall is 8 ms.
+    /// The exclusive upper bound on n for a random delay of 2^n µs, so the longest such delay is 8 ms.
     static let limit: UInt64 = 14
-    /// A gate stays closed for at least 256 µs, so that further threads can arrive at it.
+    /// The least n for the 2^n µs (256 µs) during which a place in the code blocks all arriving threads, so that
+    /// several can gather there.
     static let leastOfGate: UInt64 = 8
-    /// A restarted server is delayed for at least 2 ms, so that a fault has time to strike before the recovery.
+    /// The least n for the 2^n µs (2 ms) by which a restarted server is delayed, so that a fault has time to strike
+    /// before its recovery.
     static let leastOfRestart: UInt64 = 11
-    /// A thread whose priority drops waits for at least 4 ms, longer than any priority makes a thread wait.
+    /// The least n for the 2^n µs (4 ms) that a thread waits when its random priority is lowered, which exceeds the
+    /// usual wait of any priority.
     static let leastOfDemotion: UInt64 = 12
   }
 
-  /// How many times rarer stalls are at a store than at a lock, around which most races lie.
+  /// How many times less likely a thread is to be delayed at a store to memory than at a lock, around which most races
+  /// lie.
   private static let storeRarity: UInt64 = 2
-  /// How many times rarer stalls are at a load or a call than at a lock; most sites are of these kinds.
+  /// How many times less likely a thread is to be delayed at a load or a call than at a lock; most breakpoints are at
+  /// loads and calls.
   private static let otherRarity: UInt64 = 6
-  /// One call of `exit` in this many is not stalled, so that the order in which the exit comes first is tested too.
+  /// The odds, 1 in this number, that a thread which calls `exit` is not delayed, so that exiting before the other
+  /// threads run is tested too.
   ///
-  /// The others get the longest stall, since an exit would end threads that nobody joins before they could race.
+  /// All other calls get the longest delay, since an exit would end threads that nobody joins before they could race.
   private static let unstalledExitOneIn: UInt64 = 4
 
-  /// Under `scattered`, the number of a thread's arrivals at a site after which the chance of a stall has halved.
+  /// The number of times that a thread passes one breakpoint before its chance of a delay there has halved, in the
+  /// `scattered` strategy.
   private static let scatteredHalfLife: UInt64 = 4
-  /// Under `interleaved`, the number of a thread's arrivals at a site after which the chance of a stall has halved.
+  /// The number of times that a thread passes one breakpoint before its chance of a delay there has halved, in the
+  /// `interleaved` strategy.
   ///
   /// At a lock, that chance starts at 1.
   private static let interleavedHalfLife: UInt64 = 16
-  /// The shortest stall under the `interleaved` strategy.
+  /// The shortest delay of a thread in the `interleaved` strategy, which shuffles threads with many short delays.
   private static let shortestInterleaving: Nanoseconds = .microseconds(4)
-  /// The number of stall lengths under `interleaved`; each is twice the last, so the longest is 128 µs.
+  /// The number of delay lengths that the `interleaved` strategy picks from; each is twice the last, so the longest is
+  /// 128 µs.
   private static let interleavingLengths: UInt64 = 6
 
-  /// The rank of a thread whose priority has dropped, under `priorities`; threads start with a random smaller rank.
+  /// The lowest priority, to which the `priorities` strategy demotes a thread at random points; threads start with a
+  /// random smaller number.
   ///
-  /// Rank 0 never waits, and rank r waits 4^r µs.
+  /// At each lock, a thread of rank r waits 4^r µs, except that rank 0 never waits.
   private static let lowestRank: UInt64 = 5
-  /// Under `priorities`, a thread's priority drops at a lock with a chance of this number in `hits + demotionOffset`.
+  /// The numerator of the chance that the `priorities` strategy demotes a thread at a lock to the lowest priority.
+  ///
+  /// The denominator is `demotionOffset` plus the number of breakpoint hits so far.
   private static let demotionWeight: UInt64 = 3
-  /// The offset added to `hits` under `priorities`, which keeps the first chances of a priority drop to about 1 in 7.
+  /// The number added to the count of breakpoint hits in the odds of demoting a thread to the lowest priority, so that
+  /// the chance starts at about 1 in 7.
   private static let demotionOffset: UInt64 = 20
-  /// The value of `hits` at which the chance of a priority drop stops falling, so that a long run still has drops.
+  /// The number of breakpoint hits after which the chance of demoting a thread to the lowest priority stops falling, so
+  /// that a long run still has demotions.
   private static let mostDemotionHits: UInt64 = 500
 
-  /// Under `gates`, the first arrival at a lock or a store closes that site for a while with a chance of 1 in this.
+  /// The odds, 1 in this number, that the first thread to reach a lock or store makes it block all threads for a while,
+  /// in the `gates` strategy.
   ///
   /// That holds for a small program; see `sitesPerGateStep`.
   private static let gateOneIn: Int = 4
-  /// Under `gates`, the number of distinct sites reached that adds 1 to `gateOneIn`, so that large programs do not
-  /// crawl.
+  /// The number of distinct breakpoints reached for each 1 that is added to the odds `gateOneIn`, so that large
+  /// programs are blocked less often and do not crawl.
   private static let sitesPerGateStep: Int = 32
-  /// The most that `sitesPerGateStep` can add to `gateOneIn`.
+  /// The most that a program's size can add to `gateOneIn`, the odds against a breakpoint blocking all threads for a
+  /// while.
   private static let mostGateSteps: Int = 20
-  /// Under `gates`, how many times more rarely the first thread closes a site, since it mostly starts the others.
+  /// How many times less likely the main thread is than others to make a breakpoint block all threads for a while,
+  /// since it mostly starts the others.
   private static let firstThreadRarity: UInt64 = 2
-  /// The longest extra wait of a thread after a closed site opens, so that the waiting threads leave in a random order.
+  /// The longest random extra wait of each thread when a breakpoint that blocked several lets them go, so that they
+  /// leave in a random order.
   private static let gateJitter: Nanoseconds = .microseconds(50)
 
-  /// In the long run, some thread is in a full-length stall for at most one part in this many of the time.
+  /// The ratio of all virtual time to the time during which some thread may be delayed; beyond that share, delays are
+  /// cut to `briefStall`.
   private static let timePerStalledTime: Int64 = 10
-  /// How far the stalled time may run ahead of the share that `timePerStalledTime` sets, so that a short test can be
-  /// stalled throughout.
+  /// How much delay may be injected into threads beyond their long-term share of time (`timePerStalledTime`), so that a
+  /// short test can be delayed throughout.
   private static let allowance: Nanoseconds = .milliseconds(200)
-  /// The length to which stalls are cut once the allowance is spent; it still changes the order of threads.
+  /// The length to which a thread's delay is cut once delays have taken more than their share of time; it still changes
+  /// the order of threads.
   private static let briefStall: Nanoseconds = .microseconds(40)
 
   private let strategy: Strategy
   private let draw: Draw
   private var order: StartOrder?
-  /// The state of each site under `gates`, by the site's key: how often threads have arrived, and when it opens again.
+  /// For each breakpoint location in the `gates` strategy, by its key: how often threads have reached it, and until
+  /// when it blocks them.
   private var gates: [UInt64: (hits: UInt64, opening: ProgramInstant)] = [:]
-  /// The priority rank (0 is highest) of each thread or goroutine under `priorities`, by the key of its `Actor`.
+  /// The priority (0 is highest) of each thread or goroutine in the `priorities` strategy, by the number that
+  /// identifies it, `Actor.key`.
   private var ranks: [UInt64: UInt64] = [:]
-  /// The number of arrivals of threads at all sites except calls of `exit`.
+  /// How often threads have reached a point where they could be delayed, not counting calls of `exit`.
   private var hits: UInt64 = 0
-  /// When the last of the stalls so far ends.
+  /// The virtual time at which the last of the thread delays granted so far ends.
   private var busyUntil: ProgramInstant = .start
-  /// The instant at which the stalls so far will be back within the share of time that `timePerStalledTime` allows.
+  /// The virtual time at which the thread delays granted so far will be back within their allowed share of all time, 1
+  /// in `timePerStalledTime`.
   private var paidAt: ProgramInstant = .start
 
   init(by draw: Draw) {
@@ -122,10 +149,11 @@ struct StallPolicy {
       }
   }
 
-  /// Returns how long a thread or goroutine is stalled at a site, or nil if it passes.
+  /// Returns how long to delay a thread or goroutine (`actor`) that has reached a lock, call or memory access (`site`);
+  /// nil to let it go on.
   ///
-  /// `count` is how often the actor has arrived at the site, including this time. `hitDraw` is a random value keyed by
-  /// the actor, the site and `count`.
+  /// `count` is how often it has arrived there, including this time. `hitDraw` is a random value keyed by the actor,
+  /// the site and `count`.
   mutating func stall(
     of actor: Actor, at site: Site, count: UInt64, by hitDraw: Draw, now: ProgramInstant
   ) -> Nanoseconds? {
@@ -196,7 +224,7 @@ struct StallPolicy {
 
   /// Returns how long a restarted server is delayed before its first instruction, or nil if it starts at once.
   ///
-  /// Half of the seeds delay every restart of the node, and the others none.
+  /// Half of the seeds delay every restart on this simulated machine, and the others none.
   func stallOfRestart(by hitDraw: Draw) -> Nanoseconds? {
     draw.purpose(2).happens(.percent(50))
       ? Self.length(by: hitDraw, from: Exponent.leastOfRestart) : nil
@@ -206,14 +234,15 @@ struct StallPolicy {
     Nanoseconds.microseconds(1).doubled(times: exponent)
   }
 
-  /// Draws a random stall length of 2^n microseconds, where n is at least `least`.
+  /// Picks a random delay of 2^n microseconds for a thread, where n is at least `least`.
   private static func length(by hitDraw: Draw, from least: UInt64) -> Nanoseconds {
     length(ofExponent: least + hitDraw.purpose(1).below(Exponent.limit - least))
   }
 
-  /// Books a stall and returns its length, which is cut short if stalls have had more than their share of the time.
+  /// Counts a thread's delay against the share of time that delays may take, and returns its length: `wanted`, or less
+  /// if that share is used up.
   ///
-  /// Otherwise stalls would add up to a slow machine, on which timeouts expire. Overlapping stalls count once.
+  /// Otherwise delays would add up to a slow machine, on which timeouts expire. Overlapping delays count once.
   private mutating func afford(_ wanted: Nanoseconds, at now: ProgramInstant) -> Nanoseconds {
     assert(wanted > .zero, "a stall takes time")
     let isAffordable: Bool = paidAt - now < Self.allowance * Self.timePerStalledTime
