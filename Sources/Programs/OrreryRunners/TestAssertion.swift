@@ -36,7 +36,7 @@ package struct TestAssertion {
 
   private static let sourceEndings: [String] = [
     ".py", ".go", ".rs", ".java", ".kt", ".js", ".mjs", ".ts", ".rb", ".cc", ".cpp", ".cjs", ".php",
-    ".t",
+    ".t", ".swift",
   ]
 
   private static let fixtureSigns: [FixtureSigns] = [

@@ -61,6 +61,9 @@ struct TestRunner {
     if name == "cargo", let start = CargoBuild.start(in: words) {
       return try CargoBuild.command(for: words, from: start, with: environment, in: context)
     }
+    if name == "swift", SwiftBuild.accepts(words) {
+      return try SwiftBuild.command(for: words, with: environment, in: context)
+    }
     if ["mvn", "mvnw"].contains(name) {
       return try MavenBuild.command(for: words, with: environment, in: context)
     }

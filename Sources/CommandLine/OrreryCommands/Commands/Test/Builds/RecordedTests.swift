@@ -132,7 +132,7 @@ enum RecordedTests {
   }
 
   /// How the script names a path; nil if a node's own `/tmp` covers it.
-  private static func spelling(of path: String) -> String? {
+  static func spelling(of path: String) -> String? {
     let top: String = FileManager.default.currentDirectoryPath
     if path.isPath(within: top) {
       return #""$top""# + NativeBuild.quoted(String(path.trimmingPrefix(top)))
