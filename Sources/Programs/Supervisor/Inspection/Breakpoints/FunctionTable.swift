@@ -14,8 +14,15 @@ final class FunctionTable: Sendable {
     """
     bash beam busybox dash dotnet java ld node perl php python ruby libc libclrjit libcoreclr libcrypto libdl \
     libffi libgcc libjava libjemalloc libjimage libjli libjvm libm libnet libnio libnode libperl libpthread \
-    libpython libresolv librt libruby libssl libstdc libz libzip libasan liblsan libtsan libubsan
+    libpython libresolv librt libruby libssl libstdc libz libzip libasan liblsan libtsan libubsan \
+    libdispatch
     """.split(separator: " "))
+  /// How the names of Swift's runtime, Foundation and test libraries begin; their symbols are not even read.
+  ///
+  /// They have about 140,000 functions, whose search would take twenty times as long as a run of a small suite.
+  private static let swiftLibraries: [String] = [
+    "libswift", "libFoundation", "lib_Foundation", "libTesting.", "lib_Testing", "libXCTest.",
+  ]
   /// A stripped program with more dynamic symbols than this exports its own functions, and not only a few.
   private static let mostSymbolsOfStripped: Int = 200
   private static let known: Mutex<[FileIdentity: FunctionTable]> = Mutex([:])
@@ -55,7 +62,8 @@ final class FunctionTable: Sendable {
     (self.name, isGo) = (name, !all.isEmpty)
     let stem: Substring = name.prefix { $0.isLetter || !name.hasPrefix("l") && "_-".contains($0) }
     let isRuntime: Bool = Self.runtimes.contains(stem) || name.contains(".cpython-")
-    let isOpen: Bool = !isGo && !file.checksItself
+    let isOfSwift: Bool = Self.swiftLibraries.contains(where: name.hasPrefix)
+    let isOpen: Bool = !isGo && !isOfSwift && !file.checksItself
     if isOpen { all = Self.symbols(of: file, named: isRuntime ? nil : name, isProgram: isProgram) }
     runtime = isGo ? nil : ManagedRuntime(ofFile: stem)
     let code: [Range<Int>] = file.code
