@@ -11,7 +11,8 @@ import Testing
 
   /// Macros of the C preprocessor, whose names look like those of variables.
   private static let macros: Set = [
-    "ORRERY_EXAMPLES_H", "ORRERY_FIRST_EXEC", "ORRERY_HOOKS_H", "ORRERY_PATIENCE",
+    "ORRERY_EXAMPLES_H", "ORRERY_FIRST_EXEC", "ORRERY_HOOKS_H", "ORRERY_PAGE_SCRIPTS_H",
+    "ORRERY_PATIENCE",
     "ORRERY_WITHOUT_SUPERVISION",
   ]
 

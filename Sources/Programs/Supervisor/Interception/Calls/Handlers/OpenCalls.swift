@@ -92,6 +92,14 @@ struct OpenCalls: CallHandler {
       }
       return layer.read(path, arguments: arguments)
     }
+    return open(existing, forWritingAt: path, flags: flags, arguments: arguments)
+  }
+
+  /// Opens a file in a way that may create, truncate or write it; `arguments` replace those of the call.
+  private func open(
+    _ existing: stat?, forWritingAt path: Location, flags: Int32, arguments: [Int: Int]
+  ) -> Treatment {
+    let layer: LayerCalls = LayerCalls(call)
     call.host.localState.note(writingTo: path.resolved)
     let noted: Treatment = .rewrite(arguments: arguments) {
       layer.noting($0, ofOpening: path, flags: flags)
