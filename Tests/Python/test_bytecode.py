@@ -77,7 +77,7 @@ def test_pytest_finds_its_tests_rewritten(lab):
 pytest.main(["-q", "-p", "no:cacheprovider", "test_a.py"])
 print("compiled", sum(name.endswith("test_a.py") for name in compiled))""")
     lab.write("p/test_a.py", "def test_a():\n    answer = 41\n    assert answer + 1 == 43\n")
-    log = run(lab, [PYTHON, "main.py"], workspace=".", env={"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"})[1]
+    log = run(lab, [PYTHON, "main.py"], 1, workspace=".", env={"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"})[1]
     assert "assert (41 + 1) == 43" in log and "compiled 0" in log
 
 

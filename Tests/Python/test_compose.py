@@ -289,9 +289,10 @@ def test_an_error_names_the_verb(project):
 
 
 @pytest.mark.parametrize("mark, encoding", [("\ufeff", "utf-16-le"), ("", "utf-16-be"), ("\ufeff", "utf-32-le")])
-def test_variables_in_other_encodings_and_escapes_in_quotes(project, mark, encoding):
-    project.write(".env", f"{mark}A=été\r\nB=2\r\n".encode(encoding))
-    assert "[été 2 Café]" in imported(project, r"""
+def test_variables_in_other_encodings_and_escapes_in_quotes(lab, mark, encoding):
+    lab.image()
+    lab.write(".env", f"{mark}A=été\r\nB=2\r\n".encode(encoding))
+    assert "[été 2 Café]" in imported(lab, r"""
 services:
   db: { <<: *app }
   test: { <<: *app, command: [sh, -c, "echo [$A $B Caf\u00e9]"] }

@@ -101,6 +101,9 @@ def test_a_stale_build_is_refused_with_the_command_that_rebuilds(lab):
     for verb in ["explain", "replay"]:
         refusal = lab.orrery(f"{verb} {run}", 2, **variables)
         assert "a_test.go was changed" in refusal and "--replay 0x7 -- go test ." in refusal
+    lab.orrery("test --runs 1 --seed 1 --jobs 1 -- /bin/true", **variables)
+    unbuilt, = lab.folder.glob(".orrery/test/true-*.json5")
+    lab.orrery(f"replay {unbuilt}@1 --allow-scenario", **variables)
     assert "TestA" in lab.orrery(refusal.rpartition(": orrery ")[2], 1, **variables)
     assert "TestA" in lab.orrery(f"replay {run}", 1, **variables)
     shutil.rmtree(lab.folder / ".orrery/test/builds")

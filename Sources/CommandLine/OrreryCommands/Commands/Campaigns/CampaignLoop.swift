@@ -112,6 +112,7 @@ struct CampaignLoop {
     for group in servers.check(&standing) { announce(group) }
     progress.end(
       because: servers.edits.hasFound ? Self.edited : reason ?? "all of its runs are made")
+    guard !servers.edits.hasFound else { return }
     progress.suggestFollowing(boots.unfinished, among: files, hasResults: standing.result.runs > 0)
   }
 

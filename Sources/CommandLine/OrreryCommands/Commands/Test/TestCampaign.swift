@@ -35,7 +35,8 @@ struct TestCampaign {
     var campaign: FinishedCampaign = try CampaignRunner.run(options(for: path), in: context)
     // The tests start after the boot, so few boots leave nothing about them untested.
     campaign.review.bootShortages = []
-    if context.arguments.isGiven(.nativeCheck) {
+    // After an edit, a native run would test other code.
+    if context.arguments.isGiven(.nativeCheck), !campaign.servers.edits.hasFound {
       try NativeCheck(command: native, context: context).apply(to: &campaign.review)
     }
     if context.options.wantsJSON || context.options.wantsPlain {

@@ -28,13 +28,16 @@ final class SightingLog {
 
   /// Logs a system call's path, which may be relative to a descriptor; call it before the kernel executes that call.
   func note(_ text: String, from descriptor: Int32, follows: Bool, in call: CallContext) {
-    guard !text.isEmpty else { return }
+    // The paths of a listing's entries are Orrery's own, and not the program's.
+    guard !text.isEmpty, call.name != "getdents64" else { return }
     let path: String = call.kernel.view.whole(text, in: descriptor, for: call.thread)
-    guard call.name != "getdents64" else {
-      if realPath(of: path, on: call.host) != nil { listed.insert(path) }
-      return
-    }
     note(path, follows: follows, isRead: Self.isReading(call), in: call)
+  }
+
+  /// Remembers the entries that a listing of a folder, given by its resolved path, has shown to the node.
+  func noteListing(_ entries: [DirectoryFile.Entry], of path: String, on host: Host) {
+    guard host.layout.isInWorkspace(path) || path.isPath(within: NodePaths.scenario) else { return }
+    for entry in entries { listed.insert("\(path)/\(FileName.text(of: entry.name))") }
   }
 
   /// Logs the executable of a node's newly started program, which no system call of that program names.

@@ -87,9 +87,7 @@ struct BuildStamp: Codable {
   }
 
   private static func command(of file: ScenarioFile) -> [String] {
-    let value: StrictValue? = file.scenario.clients.values(of: "command").first
-    return (try? value?.list { (word: StrictValue) throws(ScenarioError) in try word.string() })
-      ?? []
+    file.scenario.clients.values(of: "command").compactMap { try? $0.string() }
   }
 
   /// The name of a stamp's file, which depends only on the test command, so that a capsule finds it too.

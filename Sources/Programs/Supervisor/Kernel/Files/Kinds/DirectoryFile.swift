@@ -35,7 +35,9 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
       switch path.walk?.end {
       case .found(let folder): listing = folder.entries
       case .missing, .belowFile: listing = nil
-      case .outside, nil: listing = Self.entries(of: copy, at: path, in: call)
+      case .outside, nil:
+        listing = Self.entries(of: copy, at: path, in: call)
+        call.host.sightings?.noteListing(listing ?? [], of: path.whole, on: call.host)
       }
     }
     guard let listing else { return .failure(ENOENT) }
