@@ -37,7 +37,7 @@ def written(lab):
 
 def test_a_run_gets_the_value_and_every_output_its_name(lab):
     lab.write("wanted", "".join(f"{word}\n" for word in [TOKEN, f"--token=${TOKEN}.", "${API_TOKEN}$${API_TOKEN}"]))
-    lab.write("t.sh", 'printf "%s\\n" "$COPY" "$@" | tee /dev/stderr | cmp - wanted && echo "not ok 1 - got it"; exit 1')
+    lab.write("t.sh", 'printf "%s\\n" "$COPY" "$@" | tee /dev/stderr | cmp - wanted && echo not ok 1 - got it; exit 1')
     command = """env COPY="$API_TOKEN" sh t.sh --token=\\$"$API_TOKEN". '${API_TOKEN}$${API_TOKEN}'"""
     text, replay = campaign(lab, command, API_TOKEN=TOKEN)
     assert "got it" in text and replay in text and 'COPY="${API_TOKEN}"' in replay
