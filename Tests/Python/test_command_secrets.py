@@ -35,6 +35,7 @@ def written(lab):
     return "".join(path.read_text(errors="replace") for path in files if path.suffix != ".test")
 
 
+@pytest.mark.slow
 def test_a_run_gets_the_value_and_every_output_its_name(lab):
     lab.write("wanted", "".join(f"{word}\n" for word in [TOKEN, f"--token=${TOKEN}.", "${API_TOKEN}$${API_TOKEN}"]))
     lab.write("t.sh", 'printf "%s\\n" "$COPY" "$@" | tee /dev/stderr | cmp - wanted && echo not ok 1 - got it; exit 1')
@@ -47,7 +48,7 @@ def test_a_run_gets_the_value_and_every_output_its_name(lab):
     stored = f"orrery replay {scenario}@1 --allow-scenario --no-story"
     assert "got it" in again and "got it" in shell(lab, stored, API_TOKEN=TOKEN)
     assert "Made up" not in text + again + records + written(lab)
-    assert "the variable API_TOKEN is required" in shell(lab, stored, code=3)
+    assert "the variable API_TOKEN is required" in shell(lab, stored, code=65)
 
 
 @pytest.mark.parametrize("name, value, command, spelling", [

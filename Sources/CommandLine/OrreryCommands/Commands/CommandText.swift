@@ -10,12 +10,6 @@ enum CommandText {
       .joined(separator: " ")
   }
 
-  /// This program with some arguments, then `--` and a user's test command, whose secrets are spelled `"${NAME}"`.
-  static func line(_ arguments: [String], running command: [String]) -> String {
-    ([line(arguments + ["--"], permissions: [])] + command.map(CommandSecrets.current.typed))
-      .joined(separator: " ")
-  }
-
   /// A scenario or a file as an argument that cannot be taken for an option.
   static func operand(_ path: String) -> String { path.hasPrefix("-") ? "./\(path)" : path }
 

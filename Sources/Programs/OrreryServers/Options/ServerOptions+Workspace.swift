@@ -23,7 +23,6 @@ extension ServerOptions {
         hint: "move the project, as into your home")
     }
     program.layout.workspace = path
-    try program.substitution.resolve(in: path, at: value)
     program.inherited = program.inherited ?? ServerEnvironment.portableNames
     program.environment.insert(ServerProgram.Pair(name: "PWD", text: path), at: 0)
     program.environment.insert(ServerProgram.Pair(name: "ORRERY_WORKSPACE", text: path), at: 0)

@@ -85,6 +85,7 @@ struct ServerOptions: Sendable {
     planNodes()
     findFolder(named: folder, beside: scenario.fileName)
     if let value = scenario.clients.values(of: "workspace").first { try addWorkspace(value) }
+    if let value = scenario.clients.values(of: "substitute").first { try addSubstitution(value) }
     addNamesAndPorts()
     try addMocks(at: options)
     try planSharing(at: options)
@@ -179,11 +180,8 @@ struct ServerOptions: Sendable {
     programs.append(
       try ServerProgram(ofClient: &section, running: runner ?? http.map { _ in HTTPClient.command })
     )
-    let workspace: String? = try section.optional("workspace")?.text()
-    if let value = section.optional("substitute") {
-      programs[programs.count - 1].substitution = try Substitution(
-        value, hasWorkspace: workspace != nil)
-    }
+    _ = try section.optional("workspace")?.text()
+    _ = try section.optional("substitute")?.words()
     programs[programs.count - 1].hasRunnerVariables =
       try section.optional("runner_variables")?.boolean() ?? false
     let role: StrictValue? = section.optional("servers")

@@ -7,32 +7,7 @@ import Text
 ///
 /// It keeps secrets out of a scenario. Before `{NAME}` with such a name, `$$` stands for one dollar sign.
 struct Substitution: Hashable, Sendable {
-  private var names: [String] = []
-  private var variables: [ServerProgram.Pair] = []
-
-  init() {}
-
-  init(_ value: StrictValue, hasWorkspace: Bool) throws(ScenarioError) {
-    names = try value.list { (name) throws(ScenarioError) in try name.inheritedName() }
-    guard hasWorkspace else {
-      throw value.failure("substitute needs a workspace", hint: #"add workspace: ".""#)
-    }
-  }
-
-  /// Looks up the values in the user's shell, and else in the files such as `.env` of the workspace.
-  mutating func resolve(in workspace: String, at place: StrictValue) throws(ScenarioError) {
-    guard !names.isEmpty else { return }
-    let known: [SecretVariable] = SecretVariable.all(
-      inheriting: ServerEnvironment.portableNames, in: workspace)
-    variables = try names.map { (name) throws(ScenarioError) in
-      guard
-        let text = UserEnvironment.value(of: name) ?? known.first(where: { $0.name == name })?.value
-      else {
-        throw place.failure("the variable \(name) is required", hint: "export it in your shell")
-      }
-      return ServerProgram.Pair(name: name, text: text)
-    }
-  }
+  var variables: [ServerProgram.Pair] = []
 
   /// Replaces the references in a text, and those to a node's variables around them; a value is inserted as it is.
   func apply(to text: String, with given: [ServerProgram.Pair]) -> String {
@@ -52,5 +27,26 @@ struct Substitution: Hashable, Sendable {
       }
     }
     return result + (literal + rest).expanding(given)
+  }
+}
+
+extension ServerOptions {
+  /// Looks up the values in the user's shell, and else in the files such as `.env` of the workspace, which must be known.
+  mutating func addSubstitution(_ value: StrictValue) throws(ScenarioError) {
+    guard let workspace = programs.last?.layout.workspace else {
+      throw value.failure("substitute needs a workspace", hint: #"add workspace: ".""#)
+    }
+    let known: [SecretVariable] = SecretVariable.all(
+      inheriting: ServerEnvironment.portableNames, in: workspace)
+    let names: [String] = try value.list { (name) throws(ScenarioError) in try name.inheritedName()
+    }
+    let variables: [ServerProgram.Pair] = try names.map { (name) throws(ScenarioError) in
+      let text: String? = UserEnvironment.value(of: name) ?? known.first { $0.name == name }?.value
+      guard let text else {
+        throw value.failure("the variable \(name) is required", hint: "export it in your shell")
+      }
+      return ServerProgram.Pair(name: name, text: text)
+    }
+    programs[programs.count - 1].substitution = Substitution(variables: variables)
   }
 }

@@ -43,9 +43,16 @@ struct CommandSecrets {
     }
   }
 
-  /// Returns an argument for a script of `sh` that has a variable for each secret.
+  /// Returns an argument for a script of `sh` that begins with the lines of `parameters`.
   func scripted(_ word: String) -> String {
     spelling(of: word, quoting: NativeBuild.quoted, naming: \.name)
+  }
+
+  /// Returns the lines with which a stored script takes the secrets in some words from its arguments, and those.
+  func parameters(for words: [String]) -> (lines: String, arguments: [String]) {
+    let secrets: [SecretVariable] = held(in: words)
+    let lines: [String] = secrets.enumerated().map { "\($1.name)=${\($0 + 1)}\n" }
+    return (lines.joined(), secrets.map(\.value))
   }
 
   /// Returns a scenario in which the clients' `command` and `env` refer to their secrets by name.

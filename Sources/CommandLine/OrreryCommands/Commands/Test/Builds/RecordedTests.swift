@@ -1,6 +1,5 @@
 import OrreryRunners
 import Terminal
-import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
@@ -63,12 +62,10 @@ enum RecordedTests {
         "\(Program.name) test: \(runner) has found no tests to run\n"
           + "  check the packages and options in the command\n", code: .inconclusive)
     }
-    // The script is stored, so it gets the secrets as its arguments.
-    let secrets: [SecretVariable] = CommandSecrets.current.held(in: texts)
-    let head: String = secrets.enumerated().map { "\($1.name)=${\($0 + 1)}\n" }.joined()
+    let (head, secrets): (String, [String]) = CommandSecrets.current.parameters(for: texts)
     try OutputFile.write(head + script(of: steps), to: folder.draft + "/run")
     try folder.publish()
-    return ["sh", folder.path + "/run"] + secrets.map(\.value)
+    return ["sh", folder.path + "/run"] + secrets
   }
 
   private static func script(of steps: [(name: String, text: String)]) -> String {

@@ -48,9 +48,11 @@ enum SwiftBuild {
       ["top=$PWD", "program=\(start)", "cd \(place) || exit", SwiftTestScript.functions]
       + (try steps(for: tests, in: package, options: options, folder: folder))
       + [#"exit "$code""#, ""]
-    try OutputFile.write(lines.joined(separator: "\n"), to: folder.draft + "/run")
+    let (head, secrets): (String, [String]) = CommandSecrets.current.parameters(
+      for: options.ofSwiftTesting)
+    try OutputFile.write(head + lines.joined(separator: "\n"), to: folder.draft + "/run")
     try folder.publish()
-    return ["sh", folder.path + "/run"]
+    return ["sh", folder.path + "/run"] + secrets
   }
 
   /// The test program among the products; of several the newest, since a renamed package leaves its old one.
@@ -76,7 +78,7 @@ enum SwiftBuild {
     let hasEntryPoint: Bool = entryPoints.contains {
       FileTree.modificationTime(of: "\(package)/\($0)") != nil
     }
-    let arguments: [String] = options.ofSwiftTesting.map(NativeBuild.quoted)
+    let arguments: [String] = options.ofSwiftTesting.map(CommandSecrets.current.scripted)
     let swiftTesting: [String] =
       options.isEnabled("swift-testing") ?? !hasEntryPoint
       ? [(["swift_testing"] + arguments).joined(separator: " ")] : []
