@@ -68,7 +68,8 @@ def test_a_test_that_was_only_counted_is_not_called_passed(lab):
     assert "ok no failures" in text
 
 
-@pytest.mark.parametrize("end, reason", [("exit 1", "exited with code 1"), ("while :; do sleep 4; done", "no progress")])
+@pytest.mark.parametrize("end, reason", [
+    ("exit 1", "exited with code 1"), ("while :; do sleep 4; done", "no progress")])
 def test_a_test_that_did_not_end_is_told_as_such(lab, end, reason):
     script = f"echo '=== RUN   TestA'; echo '--- PASS: TestA (0.00s)'; echo '=== RUN   TestB'; echo THE-END; {end}"
     text = replay(lab, "trap - EXIT; " + script, "--test TestB")
