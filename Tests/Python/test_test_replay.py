@@ -69,11 +69,22 @@ def test_a_test_that_was_only_counted_is_not_called_passed(lab):
 
 
 @pytest.mark.parametrize("end, reason", [
-    ("exit 1", "exited with code 1"), ("while :; do sleep 4; done", "no progress")])
+    ("exit 1", "exited with code 1"), ("mkfifo pipe; read line <pipe", "no progress")])
 def test_a_test_that_did_not_end_is_told_as_such(lab, end, reason):
-    script = f"echo '=== RUN   TestA'; echo '--- PASS: TestA (0.00s)'; echo '=== RUN   TestB'; echo THE-END; {end}"
-    text = replay(lab, "trap - EXIT; " + script, "--test TestB")
-    assert "FAIL TestB began and did not end" in text and reason in text, text
+    text = replay(lab, f"""trap - EXIT
+        echo "Test Suite 'All tests' started at 2026-01-01 00:00:00.000"
+        echo "Test Case 'Shop.testPays' started at 2026-01-01 00:00:00.000"
+        echo THE-END; {end}""", "--test Shop.testPays")
+    assert "FAIL Shop.testPays began and did not end" in text and reason in text, text
+    scenario = re.search(r"events orrery (replay .*) --log", text)[1]
+    assert re.search(r"IN SHORT .* Shop.testPays,? (which )?began and did not end", lab.orrery(scenario, 1, PATH=PATH))
+
+
+def test_a_retried_test_is_told_as_such_under_the_name_from_its_report(lab):
+    lab.write("made", '<testsuite><testcase classname="shop.Cart" name="adds">'
+                      '<flakyFailure message="too slow"/></testcase></testsuite>')
+    text = replay(lab, "cat made >report.xml", "--test shop.Cart.adds")
+    assert text.startswith("FAIL shop.Cart.adds failed, and passed on a retry too slow"), text
 
 
 def test_a_test_needs_a_seed(lab):

@@ -169,7 +169,7 @@ def test_mistakes_are_named(project, servers, words):
 def test_faults_hit_a_short_suite_and_repeat(project):
     project.write("suite", "for n in 1 2 3 4 5 6; do test $(printf quit | /bin/busybox nc 127.0.0.1 6379) = ok; done")
     output = project.orrery("test --with redis --faults production --seed 1 --runs 4 --jobs 1 -- sh -e suite", 1)
-    again = re.findall(r"orrery (test --with redis --faults production --date \S+ --replay \w+ -- sh -e suite)", output)[0]
+    again = re.search(r"orrery (test --with redis --faults production --date \S+ --replay .*? -e suite)", output)[1]
     assert len({re.findall(r"digest (\w+)", project.orrery(again, 1))[0] for _ in range(2)}) == 1
 
 
