@@ -1,13 +1,122 @@
+import Determinism
 import ProtocolKit
 import Text
 
-/// Counts the lines of CTest, which quotes the output of the runners that it starts.
+/// Reads the output of CTest, whose tests are whole programs; what it quotes of their output is no result.
 struct CTest: Runner {
+  static let variables: [RunnerVariable] = [
+    RunnerVariable(name: "CTEST_OUTPUT_ON_FAILURE", value: "1", separator: nil)
+  ]
+  /// The options with which CTest runs no tests of the current project.
+  private static let otherModes: [String] = [
+    "-N", "--show-only", "--print-labels", "--list-presets", "--version", "--help", "-h", "-S",
+    "--script", "--build-and-test",
+  ]
+  /// More than any project has tests, so that a run's first line and a test's number make one scope.
+  private static let mostTests: Int = 1 << 24
+
+  /// The tests that have begun and not ended, by their numbers, with the lines of their starts.
+  private var running: SortedMap<Int, (name: String, line: Int)> = SortedMap()
+  private var outcomes: SortedMap<Int, TestResult.Status> = SortedMap()
+  /// The line of the banner, and the latest line of the run.
+  private var lines: (first: Int, last: Int) = (0, 0)
+  /// How many runs of CTest that its tests have started are being quoted.
+  private var quotedRuns: Int = 0
+
+  static func isStarted(by command: [String]) -> Bool {
+    command[0].programName == "ctest"
+      && !command.contains { otherModes.contains($0.before("=") ?? $0) || $0.hasPrefix("--help-") }
+  }
+
+  static func namingEveryTest(in command: [String]) -> [String] {
+    command.filter { $0 != "-Q" && $0 != "--quiet" }
+  }
+
   mutating func read(_ line: OutputLine, into transcript: inout Transcript) {
     let text: String = line.text
-    guard text.hasSuffix(" sec"), text.after(" Test ")?.trimmed.hasPrefix("#") == true else {
-      return
+    if transcript.isInRun {
+      transcript.extendRun()
+      lines.last = line.number
     }
-    transcript.emit(.counted(text.has("***Skipped") || text.has("***Not Run") ? .skipped : .passed))
+    if text.hasPrefix("Test project /") {
+      guard !transcript.isInRun else { return quotedRuns += 1 }
+      transcript.beginRun(hasBanner: true)
+      lines = (line.number, line.number)
+    } else if text.has("% tests passed") || text == "No tests were found!!!" && transcript.isInRun {
+      if quotedRuns > 0 { quotedRuns -= 1 } else { endRun(at: line, in: &transcript) }
+    } else if quotedRuns > 0 {
+      return
+    } else if transcript.isInRun, let (number, name) = Self.numbered(text.following("Start ")) {
+      running[number] = (name, line.number)
+      transcript.emit(.began(test(name, number: number)))
+    } else if line.words.prefix(2).contains("Test"),
+      let (number, rest) = Self.numbered(text.after("Test ")?.trimmed.following("#"))
+    {
+      read(result: rest, of: number, at: line.number, into: &transcript)
+    }
+  }
+
+  mutating func finish(_ transcript: inout Transcript) {
+    for (number, start) in running {
+      transcript.emit(.unfinished(test(start.name, number: number)), at: start.line)
+    }
+    guard !outcomes.isEmpty else { return }
+    transcript.emit(.totals(TestCount(of: Array(outcomes.values))), at: lines.last)
+  }
+
+  /// Reads a text such as `adds ....***Failed    0.01 sec`.
+  private mutating func read(
+    result text: String, of number: Int, at line: Int, into transcript: inout Transcript
+  ) {
+    guard let name = running[number]?.name ?? text.before(" ."), let rest = text.following(name)
+    else { return }
+    let verdict: String = String(rest.drop { " .*".contains($0) })
+    let words: String = verdict.hasSuffix(" sec") ? Self.withoutDuration(verdict) : verdict
+    guard words == "Passed" || rest.has("***") else { return }
+    transcript.recogniseRun()
+    (running[number], lines.last) = (nil, line)
+    let test: TestID = test(name, number: number)
+    let event: TestEvent =
+      switch words {
+      case "Passed": outcomes[number]?.isFailure == true ? .passedOnRetry(test) : .passed(test)
+      case "Skipped": .skipped(test, reason: nil)
+      case "Not Run (Disabled)": .skipped(test, reason: "disabled")
+      default: .failed(test, .sincePreviousResult)
+      }
+    outcomes[number] = event.status
+    transcript.emit(event)
+    // A test may come from GoogleTest under the same name, and keeps the error in that runner's report.
+    guard event.isFailure else { return }
+    transcript.emit(.explained(test, FailureReason(message: words, isSigned: false)))
+  }
+
+  private mutating func endRun(at line: OutputLine, in transcript: inout Transcript) {
+    // The summary counts a skipped test as passed, so it serves only if the results were cut off.
+    let summary: TestCount = TestCount(
+      ran: line.sum(after: ["of"]), failed: line.sum(before: ["tests"]))
+    transcript.emit(.totals(outcomes.isEmpty ? summary : TestCount(of: Array(outcomes.values))))
+    transcript.endRun()
+    self = CTest()
+  }
+
+  /// Identifies a test by its number too, since tests of different folders may share a name.
+  private func test(_ name: String, number: Int) -> TestID {
+    TestID(name: name, scope: lines.first * Self.mostTests + number)
+  }
+
+  /// Splits a text such as `3: adds` into the number and the rest.
+  private static func numbered(_ text: String?) -> (number: Int, rest: String)? {
+    guard let text, let number = text.before(": ").flatMap({ Int($0.trimmed) }),
+      (0..<mostTests).contains(number), let rest = text.after(": ")
+    else { return nil }
+    return (number, rest)
+  }
+
+  private static func withoutDuration(_ text: String) -> String {
+    text.split(separator: " ").dropLast(2).joined(separator: " ")
+  }
+
+  static func timingHints(in line: OutputLine) -> [TimingHint] {
+    numbered(line.text.following("Start ")) == nil ? [] : [.boundary]
   }
 }

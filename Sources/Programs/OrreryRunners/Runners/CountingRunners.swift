@@ -17,16 +17,6 @@ extension CountingRunner {
   }
 }
 
-/// Reads the totals of `dotnet test`.
-struct DotNetTest: CountingRunner {
-  static let ownsEarlierOutput: Bool = true
-
-  static func totals(in line: OutputLine) -> TestCount? {
-    guard line.text.has("- Failed: "), line.text.has(", Total: ") else { return nil }
-    return TestCount(total: line.sum(after: ["Total"]), skipped: line.sum(after: ["Skipped"]))
-  }
-}
-
 /// Reads a summary such as `3 tests, 1 failure`, which Jasmine, Bats and many scripts print.
 struct PlainSummary: CountingRunner {
   static let ownsEarlierOutput: Bool = false

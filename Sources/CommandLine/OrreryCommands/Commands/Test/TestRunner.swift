@@ -64,6 +64,9 @@ struct TestRunner {
     if name == "swift", SwiftBuild.accepts(words) {
       return try SwiftBuild.command(for: words, with: environment, in: context)
     }
+    if GradleCommand.runsTests(words) {
+      return try GradleBuild.command(for: words, with: environment, in: context)
+    }
     if ["mvn", "mvnw"].contains(name) {
       return try MavenBuild.command(for: words, with: environment, in: context)
     }

@@ -45,6 +45,7 @@ enum MavenBuild {
     let phases: [Int] = places.filter {
       ["clean", "compile", "test-compile", "test"].contains(words[$0])
     }
-    return words.indices.filter { !phases.contains($0) }.map { words[$0] } + onlyTests
+    return RunnerCommands.namingEveryTest(
+      in: words.indices.filter { !phases.contains($0) }.map { words[$0] } + onlyTests)
   }
 }
