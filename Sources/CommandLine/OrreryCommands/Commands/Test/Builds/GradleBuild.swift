@@ -20,7 +20,7 @@ enum GradleBuild {
           }
           task.outputs.upToDateWhen { false }
           task.outputs.cacheIf { false }
-          task.testLogging.events(*task.testLogging.events, 'started', 'passed', 'skipped', 'failed')
+          task.testLogging.events = ['started', 'passed', 'skipped', 'failed'] + task.testLogging.events
         }
       }
     }
