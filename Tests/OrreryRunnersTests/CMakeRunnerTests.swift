@@ -12,24 +12,25 @@ struct CMakeRunnerTests {
     [ RUN      ] Cart.Odd/1
 
     """
-  private static let program = start + """
-    g.cc:8: Failure
-    Value of: GetParam() % 2
-    [  FAILED  ] Cart.Odd/1, where GetParam() = 2 (0 ms)
-    [ RUN      ] Cart.Skips
-    g.cc:5: Skipped
-    no database
-    [  SKIPPED ] Cart.Skips (0 ms)
-    [ DISABLED ] Cart.DISABLED_Off
-    [==========] 3 tests from 1 test suite ran. (0 ms total)
-    [  PASSED  ] 1 test.
-    [  SKIPPED ] 1 test, listed below:
-    [  SKIPPED ] Cart.Skips
-    [  FAILED  ] 1 test, listed below:
-    [  FAILED  ] Cart.Odd/1, where GetParam() = 2
-      YOU HAVE 1 DISABLED TEST
+  private static let program =
+    start + """
+      g.cc:8: Failure
+      Value of: GetParam() % 2
+      [  FAILED  ] Cart.Odd/1, where GetParam() = 2 (0 ms)
+      [ RUN      ] Cart.Skips
+      g.cc:5: Skipped
+      no database
+      [  SKIPPED ] Cart.Skips (0 ms)
+      [ DISABLED ] Cart.DISABLED_Off
+      [==========] 3 tests from 1 test suite ran. (0 ms total)
+      [  PASSED  ] 1 test.
+      [  SKIPPED ] 1 test, listed below:
+      [  SKIPPED ] Cart.Skips
+      [  FAILED  ] 1 test, listed below:
+      [  FAILED  ] Cart.Odd/1, where GetParam() = 2
+        YOU HAVE 1 DISABLED TEST
 
-    """
+      """
 
   @Test(arguments: [
     program,
@@ -54,7 +55,8 @@ struct CMakeRunnerTests {
   }
 
   @Test func `the brief output of GoogleTest counts its failures`() {
-    let log = "[  FAILED  ] A.B (0 ms)¶[==========] 3 tests from 1 test suite ran.¶[  PASSED  ] 2 tests."
+    let log =
+      "[  FAILED  ] A.B (0 ms)¶[==========] 3 tests from 1 test suite ran.¶[  PASSED  ] 2 tests."
     #expect(SuiteOutcome(reading: log).summary == ["A.B failed", "2 passed"])
   }
 

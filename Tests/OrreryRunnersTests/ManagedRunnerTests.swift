@@ -47,7 +47,8 @@ struct ManagedRunnerTests {
       SuiteOutcome(reading: log).summary == [
         "T > adds passed", "T > fails failed", "T > off skipped", "T > races passed_on_retry",
       ])
-    let plain = "> Task :test FAILED¶T > fails FAILED¶3 tests completed, 1 failed¶BUILD FAILED in 1s"
+    let plain =
+      "> Task :test FAILED¶T > fails FAILED¶3 tests completed, 1 failed¶BUILD FAILED in 1s"
     #expect(SuiteOutcome(reading: plain).summary == ["T > fails failed", "2 passed"])
   }
 
@@ -68,7 +69,8 @@ struct ManagedRunnerTests {
     let log =
       "> Task :cleanTest UP-TO-DATE¶> Task :a:test UP-TO-DATE¶> Task :checkstyleTest FROM-CACHE¶"
       + "> Task :integrationTest FROM-CACHE¶:b:test UP-TO-DATE"
-    #expect(SuiteOutcome(reading: log).log.cachedSuites == [":a:test", ":integrationTest", ":b:test"])
+    #expect(
+      SuiteOutcome(reading: log).log.cachedSuites == [":a:test", ":integrationTest", ":b:test"])
   }
 
   @Test func `a run of Gradle keeps its build`() {

@@ -14,27 +14,30 @@ struct SwiftRunnerTests {
     no newlineTest Case 'Cart.testAdds' passed (0.001 seconds)
 
     """
-  private static let xctest = start + """
-    Test Case 'Cart.testFails' started at 2026-01-01 00:00:00.328
-    /shop/X.swift:5: error: Cart.testFails : XCTAssertEqual failed: ("1") is not equal to ("2")
-    /shop/X.swift:5: error: Cart.testFails : failed - second
-    Test Case 'Cart.testFails' failed (0.0 seconds)
-    Test Case 'Cart.testSkips' started at 2026-01-01 00:00:00.328
-    /shop/X.swift:7: Cart.testSkips : Test skipped - no database
-    Test Case 'Cart.testSkips' skipped (0.0 seconds)
-    Test Suite 'Cart' failed at 2026-01-01 00:00:00.431
-    \t Executed 3 tests, with 1 test skipped and 2 failures (0 unexpected) in 0.104 (0.104) seconds
-    Test Suite 'All tests' failed at 2026-01-01 00:00:00.431
-    \t Executed 3 tests, with 1 test skipped and 2 failures (0 unexpected) in 0.106 (0.106) seconds
+  private static let xctest =
+    start + """
+      Test Case 'Cart.testFails' started at 2026-01-01 00:00:00.328
+      /shop/X.swift:5: error: Cart.testFails : XCTAssertEqual failed: ("1") is not equal to ("2")
+      /shop/X.swift:5: error: Cart.testFails : failed - second
+      Test Case 'Cart.testFails' failed (0.0 seconds)
+      Test Case 'Cart.testSkips' started at 2026-01-01 00:00:00.328
+      /shop/X.swift:7: Cart.testSkips : Test skipped - no database
+      Test Case 'Cart.testSkips' skipped (0.0 seconds)
+      Test Suite 'Cart' failed at 2026-01-01 00:00:00.431
+      \t Executed 3 tests, with 1 test skipped and 2 failures (0 unexpected) in 0.104 (0.104) seconds
+      Test Suite 'All tests' failed at 2026-01-01 00:00:00.431
+      \t Executed 3 tests, with 1 test skipped and 2 failures (0 unexpected) in 0.106 (0.106) seconds
 
-    """
+      """
   private static let noSwiftTesting =
     "◇ Test run started.¶✔ Test run with 0 tests in 0 suites passed after 0.001 seconds."
 
   @Test func `XCTest counts tests, and not assertions`() {
     let outcome = SuiteOutcome(reading: Self.xctest + Self.noSwiftTesting)
     #expect(
-      outcome.summary == ["Cart.testAdds passed", "Cart.testFails failed", "Cart.testSkips skipped"])
+      outcome.summary == [
+        "Cart.testAdds passed", "Cart.testFails failed", "Cart.testSkips skipped",
+      ])
     #expect(outcome.count == TestCount(ran: 2, skipped: 1, failed: 1))
     #expect(outcome.skipReason == "no database")
     #expect(
@@ -48,7 +51,8 @@ struct SwiftRunnerTests {
     let outcome = SuiteOutcome(reading: Self.start + crash + Self.noSwiftTesting)
     #expect(outcome.summary == ["Cart.testAdds passed", "Cart.testZ unfinished"])
     #expect(outcome.failures.map(\.test.message) == ["Fatal error: gone (X.swift:12)"])
-    #expect(SuiteOutcome(reading: Self.start).summary == ["Cart unfinished", "Cart.testAdds passed"])
+    #expect(
+      SuiteOutcome(reading: Self.start).summary == ["Cart unfinished", "Cart.testAdds passed"])
   }
 
   @Test func `the programs of parallel tests may mix their lines`() {
@@ -116,6 +120,15 @@ struct SwiftRunnerTests {
       SuiteOutcome(reading: Self.namesakes + "Shop/S.swift:19: Fatal error: gone").summary == [
         "Shop.A/adds() passed", "Shop.B/adds() unfinished",
       ])
+  }
+
+  @Test func `both libraries may crash in one run`() {
+    let log =
+      Self.start + "Test Case 'Cart.testZ' started at 0¶" + Self.namesakes
+      + "Shop/S.swift:19: Fatal error: gone"
+    let failures = SuiteOutcome(reading: log).failures.map(\.test)
+    #expect(failures.map(\.name) == ["Cart.testZ", "Shop.B/adds()"])
+    #expect(failures.map(\.message) == [nil, "Fatal error: gone (S.swift:19)"])
   }
 
   @Test func `the options are divided between the build and the run`() {

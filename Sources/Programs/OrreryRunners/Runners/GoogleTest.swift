@@ -63,15 +63,17 @@ struct GoogleTest: Runner {
     open.removeLast()
   }
 
-  private mutating func read(remark text: String, on test: TestID, into transcript: inout Transcript)
-  {
+  private mutating func read(
+    remark text: String, on test: TestID, into transcript: inout Transcript
+  ) {
     guard let (ofFailure, place) = awaitsMessage.take() else {
       let ofFailure: Bool = text.hasSuffix(": Failure")
       if ofFailure || text.hasSuffix(": Skipped") { awaitsMessage = (ofFailure, text) }
       return
     }
     guard ofFailure else { return skipReason = text }
-    transcript.emit(.explained(test, FailureReason(message: text, frames: [place], isSigned: false)))
+    transcript.emit(
+      .explained(test, FailureReason(message: text, frames: [place], isSigned: false)))
   }
 
   private mutating func read(betweenTests text: String, into transcript: inout Transcript) {

@@ -52,7 +52,9 @@ struct Maven: Runner {
       failures.append(name)
       transcript.emit(.failed(TestID(name: name), .sincePreviousResult))
     } else {
-      read(remark: text.hasPrefix("[") ? text.after("] ") ?? "" : text, at: line.number, into: &transcript)
+      read(
+        remark: text.hasPrefix("[") ? text.after("] ") ?? "" : text, at: line.number,
+        into: &transcript)
     }
   }
 

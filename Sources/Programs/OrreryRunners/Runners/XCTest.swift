@@ -48,7 +48,7 @@ struct XCTest: Runner {
       if !transcript.isInRun { transcript.beginRun(hasBanner: true) }
       transcript.extendRun()
     } else {
-      for test in running { read(remark: text, on: test, into: &transcript) }
+      for test in running { read(remark: line, on: test, into: &transcript) }
     }
   }
 
@@ -104,15 +104,17 @@ struct XCTest: Runner {
 
   /// Reads a line that may say why a running test fails or is skipped.
   private mutating func read(
-    remark text: String, on test: TestID, into transcript: inout Transcript
+    remark line: OutputLine, on test: TestID, into transcript: inout Transcript
   ) {
+    let text: String = line.text
     if let reason = text.after(": \(test.name) : Test skipped") {
       skipReason = reason.after(" - ")
     } else if let message = text.after(": error: \(test.name) : ") {
       let place: String = (text.before(": error: ") ?? "").programName
       transcript.emit(.explained(test, FailureReason(message: message, frames: [place])))
     } else if running.count == 1, let trap = SwiftTrap(text) {
-      transcript.emit(trap.explanation(of: test))
+      // The trap may be that of a later program, so it must not extend this runner's run.
+      transcript.emit(trap.explanation(of: test), at: line.number)
     }
   }
 
