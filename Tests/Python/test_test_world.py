@@ -103,6 +103,12 @@ def test_the_runners_variables_are_joined_with_the_users_which_are_not_stored(la
     assert "-mine" not in scenarios(lab)
 
 
+def test_the_flags_that_go_has_stored_are_not_hidden(lab):
+    lab.write("go/env", "GOPROXY=off\nGOFLAGS=-tags=stored\n")
+    text = lab.orrery("test --replay 1 -- printenv GOFLAGS", PATH=PATH, XDG_CONFIG_HOME=str(lab.folder))
+    assert re.search("-count=1 .*-tags=stored", text)
+
+
 @pytest.fixture
 def workflow(lab):
     for name, text in {"ci.yml": WORKFLOW, "tools/redis-server": SERVER, "tools/go": FAKE_GO}.items():

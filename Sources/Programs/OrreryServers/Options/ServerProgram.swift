@@ -1,6 +1,7 @@
 import Determinism
 import OrreryDrivers
 import OrreryImages
+import OrreryLinux
 import OrreryRunners
 import ProtocolKit
 import Supervisor
@@ -202,7 +203,7 @@ struct ServerProgram: Hashable, Sendable {
     let own: EnvironmentChange = EnvironmentChange(setting: entries)
     return entries
       + RunnerVariable.assignments(of: RunnerCommands.variables) {
-        own.value(of: $0, inheriting: nil)
+        own.value(of: $0, inheriting: image == nil ? StoredVariables.value(of: $0) : nil)
       }
   }
 

@@ -11,7 +11,7 @@ struct NativeTestCommand {
   /// `given` has the variables of `--with`.
   init(words: [String], with given: EnvironmentChange) {
     let ofRunners: [String] = RunnerVariable.assignments(of: RunnerCommands.variables) {
-      given.value(of: $0)
+      given.value(of: $0) ?? StoredVariables.value(of: $0)
     }
     (self.words, environment) = (words, given.followed(by: EnvironmentChange(setting: ofRunners)))
   }

@@ -1,3 +1,4 @@
+import OrreryLinux
 import OrreryRunners
 import Terminal
 
@@ -27,7 +28,12 @@ enum UVSync {
         && !renewalsWithValue.contains(previous)
     }.map(\.1)
     let isIsolated: Bool = kept.contains(where: isolations.contains)
-    let added: [String] = (isIsolated ? ["--offline"] : ["--offline", "--no-sync"])
+    // uv must be able to write to its cache, which a run cannot below /tmp.
+    let cache: String? =
+      environment.value(of: "UV_CACHE_DIR") ?? environment.value(of: "XDG_CACHE_HOME")
+    let added: [String] =
+      ["--offline"] + (isIsolated ? [] : ["--no-sync"])
+      + (cache?.isPath(within: "/tmp") == true ? ["--no-cache"] : [])
     let end: Int = kept.count - (kept.last == "--" ? 1 : 0)
     return kept[..<end] + added.filter { !kept.contains($0) } + kept[end...]
   }
