@@ -10,14 +10,14 @@ import pytest
 SUITE = """for test in tests/*.sh; do . "./$test"; done
 for entry in * .[!.]*; do test -e "$entry"; done
 if test -e flag; then echo "not ok 9 - flag"; exit 1; fi
-read -r last < last
+read -r last < data/last
 """
 
 
 @pytest.fixture
 def start(lab):
     """Starts a campaign whose output goes to a log in its workspace."""
-    files = {"suite.sh": SUITE, "tests/a.sh": "echo ok 1 - a\n", "tests/b.sh": "echo ok 2 - b\n", "last": "\n"}
+    files = {"suite.sh": SUITE, "tests/a.sh": "echo ok 1 - a\n", "tests/b.sh": "echo ok 2 - b\n", "data/last": "\n"}
     for name, text in files.items():
         lab.write("p/" + name, text)
     (lab.folder / "tmp").mkdir()
@@ -37,7 +37,8 @@ def start(lab):
 
 
 def await_last_read(lab, campaign):
-    while not any(b"/p/last\0" in log.read_bytes() for log in lab.folder.glob("tmp/*/edits/sightings")):
+    """Waits until the first run has used all its files; no listing shows it the last one."""
+    while not any(b"/p/data/last\0" in log.read_bytes() for log in lab.folder.glob("tmp/*/edits/sightings")):
         assert campaign.poll() is None, (lab.folder / "p/log").read_text()
         time.sleep(0.01)
 
