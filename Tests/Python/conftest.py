@@ -10,7 +10,11 @@ import subprocess
 import tarfile
 from pathlib import Path
 
+import jsonschema
 import pytest
+
+OUTPUT = jsonschema.Draft202012Validator(
+    json.loads((Path(__file__).resolve().parents[2] / "docs/output.schema.json").read_text()))
 
 
 def pytest_configure(config):
@@ -78,6 +82,26 @@ class Lab:
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         assert done.returncode == code, done.stdout
         return " ".join(done.stdout.split())
+
+    @staticmethod
+    def records(output):
+        """The records that `--json` has printed among status lines and logs; each must fit the schema."""
+        records, end = [], 0
+        while (start := output.find('{"', end)) >= 0:
+            record, end = json.JSONDecoder().raw_decode(output, start)
+            OUTPUT.validate(record)
+            records.append(record)
+        return records
+
+    def report(self, output):
+        """The record of a run, or the summary of a campaign."""
+        return self.records(output)[-1]
+
+    def finding(self, output):
+        """The first finding of a run or a campaign, together with the fields of its subject."""
+        report = self.report(output)
+        finding = report["findings"][0] if "findings" in report else report["finding"]
+        return {**finding, **finding.get("subject", {})}
 
     def run(self, client, server=None, code=0, faults=None, verb="run --follow", **variables):
         idle = {"entrypoint": [], "command": ["sleep", "999"]}

@@ -28,14 +28,15 @@ def idle(lab, faults, chaos="10s", test="/bin/sleep 10"):
 @pytest.mark.slow
 def test_a_mistake_is_found(lab, mistake):
     scenario(lab, mistake)
-    assert "then lost" in lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 40 --max-failures 1 --no-story", 1)
+    output = lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 40 --max-failures 1 --no-story --json", 1)
+    assert lab.finding(output)["anomaly"] == "lost"
 
 
 @pytest.mark.slow
 def test_a_correct_server_passes(lab):
     scenario(lab)
-    summary = lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 3")
-    assert re.search(r"restarts \d\d.*losses of unsynced data \d.*combinations \d\d", summary)
+    reached = lab.report(lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 3 --json"))["reached"]
+    assert reached["restarts"] >= 10 and reached["losses of unsynced data"] > 0 and reached["combinations"] >= 10
 
 
 @pytest.mark.parametrize("faults", [
@@ -44,7 +45,7 @@ def test_a_correct_server_passes(lab):
 def test_the_script_of_a_capsule_gives_the_same_run(lab, faults):
     scenario(lab, faults=faults, phases={"chaos": "1s", "quiet": "200ms"},
              clients={"workload": "set", "rate": 200, "count": 1, "availability": 1, "command": [*PROGRAM, "drive"]})
-    digest = re.search(r"digest (\w+)", lab.orrery("run s.json5 --allow-scenario --no-story", 1))[1]
+    digest = lab.report(lab.orrery("run s.json5 --allow-scenario --no-story --json", 1))["digest"]
     capsule = lab.orrery("shrink s.json5@0x1 --allow-scenario --for 1ms --jobs 1")
     assert f'digest: "{digest}"' in capsule and 'do: "power-loss"' in capsule and "preset" not in capsule
 

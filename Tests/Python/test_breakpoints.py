@@ -97,7 +97,8 @@ def aimed(mark, probability=1, **more):
 def test_preemption_finds_a_lost_update_and_none_under_a_lock(lab, language, flags):
     build(lab, language, COUNTER[language], *flags)
     assert "races between system calls were not explored" in fuzz(lab, 0, client=["./program"])
-    assert "test-passes" in fuzz(lab, 1, client=["./program"], preemption=True)
+    output = fuzz(lab, 1, client=["./program"], flags="--runs 20 --json", preemption=True)
+    assert lab.finding(output)["property"] == "test-passes"
     safe = fuzz(lab, 0, client=["./program", "safe"], flags="--runs 20 --verify-every 1", preemption=True)
     assert "not explored" not in safe
 
@@ -197,7 +198,8 @@ def test_a_function_may_begin_with_an_instruction_that_is_simulated(lab):
 
 def test_an_unhandled_trap_is_not_blamed_on_the_program_alone(lab):
     build(lab, "c", "int main(void) { __builtin_debugtrap(); }")
-    assert "SIGTRAP beside breakpoints" in fuzz(lab, 1, client=["./program"], flags="--runs 1", preemption=True)
+    output = fuzz(lab, 1, client=["./program"], flags="--runs 1 --json", preemption=True)
+    assert "SIGTRAP beside breakpoints" in lab.finding(output)["doubt"]
 
 
 def test_rust_names_are_demangled(lab):

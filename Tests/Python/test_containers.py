@@ -145,7 +145,8 @@ def test_the_seed_decides_the_race_at_start_up(lab):
 @pytest.mark.slow
 def test_a_job_may_end_at_any_time_and_a_server_may_not(lab, server, settings, code):
     lab.image(**settings)
-    assert ("server-keeps-running: " in lab.run(sh("sleep 20"), server, code, verb="run --no-story")) == bool(code)
+    finding = lab.report(lab.run(sh("sleep 20"), server, code, verb="run --no-story --json"))["finding"]
+    assert (finding and finding["property"]) == ("server-keeps-running" if code else None)
 
 
 def test_a_worker_that_ends_under_faults_does_not_pass_for_a_job(lab):

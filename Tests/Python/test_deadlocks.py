@@ -45,8 +45,10 @@ def test_a_cycle_names_functions_locks_and_owners(locks):
 
 
 def test_a_test_that_nothing_can_wake_fails_at_once(locks):
-    text = run(locks, ["./t", "reader"], 1)
-    assert "hung in post and rotate" in text and "which readers hold" in text and "virtual time 1 s" in text, text
+    output = run(locks, ["./t", "reader"], 1, flags="--json")
+    finding = locks.finding(output)
+    assert finding["hang"] and round(locks.report(output)["virtual_ns"] / 1e9, 1) == 1
+    assert finding["kind"].endswith(" in post and rotate") and "which readers hold" in finding["detail"]
     assert "in main (t.c:19), waits on slots" in run(locks, ["/bin/sh", "-c", "/scenario/t semaphore; exit"], 1)
 
 
@@ -56,11 +58,11 @@ def test_a_program_that_can_go_on_passes(locks):
 
 
 def test_python_shows_all_threads(lab):
-    text = run(lab, python(lab, """import faulthandler, threading
+    finding = lab.finding(run(lab, python(lab, """import faulthandler, threading
 def serve(): threading.Event().wait()
 def ask(): threading.Event().wait()
-faulthandler.enable(), threading.Thread(target=serve).start(), ask()"""), 1)
-    assert "hung in ask and serve" in text, text
+faulthandler.enable(), threading.Thread(target=serve).start(), ask()"""), 1, flags="--json"))
+    assert finding["hang"] and finding["kind"].endswith(" in ask and serve"), finding
 
 
 def test_go_shows_all_goroutines(lab):

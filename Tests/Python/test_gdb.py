@@ -152,7 +152,7 @@ def in_order(text, *patterns):
 @pytest.mark.slow
 def test_breakpoints_steps_and_watchpoints_leave_the_digest(replay, preemption):
     replay.scenario(preemption=preemption, spin_limit="300ms")
-    digest = re.search(r"digest \w+", replay.lab.orrery("replay s.json5@1 --allow-scenario"))[0]
+    digest = replay.lab.report(replay.lab.orrery("replay s.json5@1 --allow-scenario --json"))["digest"]
     text = replay.gdb(
         "--gdb n1", "break add if amount", "continue", "backtrace", "info threads", "shell sleep 1.5", "next", "next",
         "print sum", "finish", "next", "next", "delete", "watch total", "continue", "delete",
@@ -162,7 +162,7 @@ def test_breakpoints_steps_and_watchpoints_leave_the_digest(replay, preemption):
              r"returned is \$2 = 1", r'printf\("sum', "Old value = 1\nNew value = 3", r"odd \(\)", r'printf\("odd',
              r"child \(\)", r"#1 [^\n]* handle ", r"\$3 = 6", r"spin \(\)", r"handle \(", r"libc\.so",
              "the run is over")
-    assert f"{digest}: {AGREES}" in replay.end()
+    assert f"digest {digest}: {AGREES}" in replay.end()
 
 
 def test_code_reads_as_in_the_file_beside_failpoints(replay):

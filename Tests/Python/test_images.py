@@ -1,5 +1,4 @@
 """Roles with images: the OCI specification, the cache, and Antithesis's test templates."""
-import re
 import shutil
 from tarfile import DIRTYPE, LNKTYPE, SYMTYPE
 
@@ -42,7 +41,7 @@ def test_all_sources_give_one_image_and_one_run(lab):
         shutil.rmtree(lab.folder / "ca,che", ignore_errors=True)
         first, second = (lab.run({"image": source}, verb="run --json") for _ in range(2))
         assert identity in first and "unpacking" in first and "unpacking" not in second
-        digests |= set(re.findall('"digest":"(.*?)"', first + second))
+        digests |= {lab.report(output)["digest"] for output in (first, second)}
     assert len(digests) == 1
 
 
@@ -60,7 +59,7 @@ def test_a_server_that_listens_late_must_listen_again(lab):
     lab.image()
     crash = {"script": [{"at": "7s", "for": "1s", "do": "crash", "node": "db"}]}
     server = sh("mkdir /once || sleep 999; sleep 15; exec httpd -f")
-    assert "server-recovers: " in lab.run(sh("sleep 45"), server, 1, crash)
+    assert lab.finding(lab.run(sh("sleep 45"), server, 1, crash, "run --json"))["property"] == "server-recovers"
 
 
 @pytest.mark.parametrize("layer, code", [

@@ -4,6 +4,7 @@ import re
 from pathlib import Path
 
 import pytest
+from test_stories import suspicion_ms, unchecked_story
 
 PYTHON = ["/usr/bin/python3", "-S"]
 STORE = """\
@@ -214,8 +215,7 @@ def test_a_recovery_that_ends_a_log_too_early(lab):
     crashes = [fault("crash", "store", at, "100ms") for at in ("3s", "5s")]
     text = mechanism(lab, {"store": store}, SET, crashes, workload="set", rate=4)
     assert re.search(r"n1 takes log to end at offset 40\d of \d+, before the value .* it serves `RPUSH", text), text
-    story = json.loads(lab.orrery("run s.json5 --allow-scenario --json", 1))["story"]
-    assert "the crash at 3000.0 ms, is suspected" in story["cause"]["text"]
+    assert suspicion_ms(unchecked_story(lab)) == 3000
 
 
 def test_a_rollback_that_is_not_synced(lab):

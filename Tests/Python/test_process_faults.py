@@ -102,8 +102,8 @@ def resume():
 def test_a_paused_driver_is_not_overdue(lab, kind, length):
     work = 'print("DRIVER", flush=True)\ndef work(): return [time.sleep(0.1) for _ in range(7)]'
     log = run(lab, {"app": {"command": ["/bin/sleep", "1d"]}}, driver(lab, work, timeout="1s", rate=500),
-              fault(kind, 1, length, "n2"))
-    assert log.count("DRIVER") == 1 and "longer than the timeout" not in log
+              fault(kind, 1, length, "n2"), verb="run --follow --seed 1 --json")
+    assert log.count("DRIVER") == 1 and lab.report(log).get("clients", {}).get("late_answers", 0) == 0
 
 
 def test_a_grace_period_waits_for_a_paused_process(lab):

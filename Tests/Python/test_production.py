@@ -25,15 +25,17 @@ def queue(lab, **changes):
 
 
 def faults_by_role(lab, runs):
-    records = lab.orrery(f"fuzz s.json5 --allow-scenario --seed 1 --runs {runs} --jobs 1 --json -q")
-    return json.JSONDecoder().raw_decode(records.split('"faults_by_role":')[-1])[0]
+    output = lab.orrery(f"fuzz s.json5 --allow-scenario --seed 1 --runs {runs} --jobs 1 --json -q")
+    return lab.report(output)["faults_by_role"]
 
 
 def test_a_crash_falls_between_two_requests_of_a_job(lab):
     # The two are about a millisecond apart, once in two seconds.
     queue(lab, faults={"mix": "restarts", "victims": "worker"}, assumes={"faults": ["crash"], "max_down": 1},
           check={"never": ["orphan"]})
-    assert "orphan" in lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 8 --max-failures 1 --no-story", 1)
+    output = lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 8 --max-failures 1 --no-story --json", 1)
+    finding = lab.finding(output)
+    assert finding["property"] == "never" and "orphan" in finding["detail"]
 
 
 @pytest.mark.slow

@@ -1,13 +1,9 @@
 """A campaign covers `varies`, and says what it has reached and what it has not."""
 import itertools
 import json
-from pathlib import Path
-
-import jsonschema
 
 import pytest
 
-SCHEMA = json.loads((Path(__file__).parents[2] / "docs/output.schema.json").read_text())
 FUZZ = "fuzz s.json5 --allow-scenario --no-story -q"
 LETTERS = {"clients.env.A": list("abcdd"), "clients.env.B": list("xy")}
 CRASH = {"script": [{"at": "1s", "for": "500ms", "do": "crash", "node": "n1"}]}
@@ -29,14 +25,7 @@ def scenario(lab, server=None, runs_per_boot=1, **more):
 
 
 def records(lab, line, code=0):
-    text, found = lab.orrery(line + " --json", code), []
-    while "{" in text:
-        text = text[text.index("{"):]
-        record, end = json.JSONDecoder().raw_decode(text)
-        jsonschema.Draft202012Validator(SCHEMA).validate(record)
-        found.append(record)
-        text = text[end:]
-    return found
+    return lab.records(lab.orrery(line + " --json", code))
 
 
 def test_the_first_boots_draw_every_value_and_then_every_pair(lab):
@@ -48,7 +37,8 @@ def test_the_first_boots_draw_every_value_and_then_every_pair(lab):
              varies={f"system.options.programs.db.env.{name}": list(values) for name, values in lists.items()})
     assert records(lab, f"{FUZZ} --seed 1 --runs 4 --jobs 1", 2)[-1]["untested"] == []
     # There are 16 variants, and the greedy cover takes one boot more than the best.
-    assert "20 of 20 reached" in lab.orrery(f"{FUZZ} --seed 1 --runs 9 --jobs 1")
+    goals = records(lab, f"{FUZZ} --seed 1 --runs 9 --jobs 1")[-1]["goals"]
+    assert len(goals) == 20 and all(goals.values())
 
 
 @pytest.mark.slow
@@ -59,7 +49,7 @@ def test_parts_and_a_resumed_campaign_have_the_same_runs_and_summary(lab):
         "scenario": "s", "values": ["clients.env.A=b", "clients.env.A=c"], "runs_for_values": 8,
         "checkers": [], "faults": [], "unreached": []}]
     for part in "12":
-        assert "never drawn" not in lab.orrery(f"{FUZZ} --seed 2 --runs 3 --jobs 1 --part {part}/2 --results {part}")
+        assert "untested" not in records(lab, f"{FUZZ} --seed 2 --runs 3 --jobs 1 --part {part}/2 --results {part}")[-1]
     assert records(lab, "merge 2 1") == [whole]
     lab.orrery(f"{FUZZ} --seed 2 --runs 1 --jobs 1 --results r")
     text = lab.orrery(f"{FUZZ} --runs 3 --jobs 1 --results r --resume")

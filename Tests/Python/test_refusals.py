@@ -14,14 +14,14 @@ def attempt(call, *arguments):
 """
 
 
-def run(lab, command, code, server=None, losses=0, options=None, **clients):
+def run(lab, command, code, server=None, losses=0, options=None, flags="", **clients):
     script = [{"at": f"{n + 1}s", "for": "10ms", "do": "power-loss", "node": "n1"} for n in range(losses)]
     lab.write("s.json5", json.dumps({
         "orrery": 1, "name": "s", "phases": {"chaos": "9s", "quiet": "2s"}, "disk": {"sync": "10ms"},
         "system": {"protocol": "programs", "roles": {"db": 1},
                    "options": {"programs": {"db": server or {"command": ["/bin/sleep", "99"]}}, **(options or {})}},
         "faults": {"script": script}, "clients": {"command": command, **clients}}))
-    return lab.orrery("run s.json5 --allow-scenario --seed 1 --keep --no-story", code)
+    return lab.orrery(f"run s.json5 --allow-scenario --seed 1 --keep --no-story {flags}", code)
 
 
 def python(lab, program, name="t.py"):
@@ -49,13 +49,13 @@ DENIED = {
 @pytest.mark.parametrize("user", ["root", "app"])
 def test_a_denial_is_a_refusal_only_for_root(lab, user):
     program = "".join(f"attempt({call})\n" for call in DENIED.values()) + "os._exit(7)"
-    text = run(lab, python(lab, program), 1, user=user)
-    assert "code 7" in text, text
-    assert [name for name in DENIED if f"{name} (n2)" in text] == (list(DENIED) if user == "root" else []), text
+    finding = lab.finding(run(lab, python(lab, program), 1, flags="--json", user=user))
+    assert "code 7" in finding["detail"] and ("doubt" in finding) == (user == "root"), finding
+    assert user != "root" or [name for name in DENIED if f"{name} (n2)" not in finding["doubt"]] == []
 
 
 def test_what_runtimes_probe_casts_no_doubt(lab):
-    text = run(lab, python(lab, """
+    finding = lab.finding(run(lab, python(lab, """
 assert open("/sys/kernel/mm/transparent_hugepage/hpage_pmd_size").read() == "2097152\\n"
 assert int(open("/sys/fs/cgroup/memory.max").read()) == 1 << 30 and os.listdir("/sys/kernel/mm/hugepages")
 for path in ["devices/system/cpu/cpu0/microcode/version", "devices/system/cpu/cpu0/cache/index4/size", "fs/selinux",
@@ -63,8 +63,8 @@ for path in ["devices/system/cpu/cpu0/microcode/version", "devices/system/cpu/cp
     assert not os.path.exists("/sys/" + path)
 attempt(os.open, "/tmp", os.O_TMPFILE | os.O_RDWR | os.O_EXCL)
 loop = select.epoll(); libc.syscall(425, 256, bytes(120))
-os._exit(7)"""), 1)
-    assert "code 7" in text and "Orrery's fault" not in text, text
+os._exit(7)"""), 1, flags="--json"))
+    assert "code 7" in finding["detail"] and "doubt" not in finding, finding
 
 
 @pytest.mark.parametrize("sanitizer", ["address", "leak"])
@@ -122,15 +122,15 @@ def test_a_named_pipe_of_the_machine_is_out_of_reach(lab, place):
     os.mkfifo(pipe)
     ours = os.open(pipe, os.O_RDWR | os.O_NONBLOCK)
     os.write(ours, b"ours")
-    text = run(lab, python(lab, """
+    finding = lab.finding(run(lab, python(lab, """
 import sys
 attempt(lambda: os.read(os.open(sys.argv[1], os.O_RDONLY | os.O_NONBLOCK), 2))
 attempt(lambda: os.write(os.open(sys.argv[1], os.O_WRONLY), b"theirs"))
 os.close(os.open(sys.argv[1], os.O_PATH))
 os.mkfifo("/tmp/own"); own = os.open("/tmp/own", os.O_RDWR); os.write(own, b"7")
-os._exit(int(os.read(own, 1)))""") + [place.format(folder=lab.folder) + "/pipe"], 1)
-    assert "code 7" in text and os.read(ours, 99) == b"ours", text
-    assert place != "/scenario" or "opening your named pipe /scenario/pipe" in text, text
+os._exit(int(os.read(own, 1)))""") + [place.format(folder=lab.folder) + "/pipe"], 1, flags="--json"))
+    assert "code 7" in finding["detail"] and os.read(ours, 99) == b"ours", finding
+    assert place != "/scenario" or "opening your named pipe /scenario/pipe" in finding["doubt"], finding
     os.close(ours)
 
 

@@ -249,4 +249,4 @@ def test_the_json_of_orrery_test_keeps_its_fields(lab):
     old, new = ({field for record in records for field in fields(record, record["kind"])}
                 for records in (stored, printed))
     assert ("summary/tests_run", int) in old and old - new == set()
-    assert "test_hopes" in printed[-1]["findings"][0]["detail"]
+    assert "test_hopes" in printed[-1]["findings"][0]["subject"]["test"]

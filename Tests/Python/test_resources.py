@@ -1,14 +1,10 @@
 """Retry storms, leaks, and the faults `fd-exhaustion` and `connection-limit`."""
-import json
 import re
 import subprocess
-from pathlib import Path
 
-import jsonschema
 import pytest
 from test_process_faults import driver, fault, python, run, server
 
-SCHEMA = json.loads((Path(__file__).resolve().parents[2] / "docs/output.schema.json").read_text())
 JSON = "run --seed 1 --json"
 SERVER = """
 import _thread
@@ -36,15 +32,8 @@ connection = connect(); connection.settimeout(None)
 """
 
 
-def report(output):
-    """A slow run prints status lines too."""
-    record, _ = json.JSONDecoder().raw_decode(output, output.index('{"'))
-    jsonschema.Draft7Validator(SCHEMA).validate(record)
-    return record
-
-
-def warnings(output):
-    return report(output).get("warnings", [])
+def warnings(lab, output):
+    return lab.report(output).get("warnings", [])
 
 
 @pytest.mark.parametrize("attempt, target, error", [
@@ -55,7 +44,7 @@ def warnings(output):
 ], ids=["connect", "lookup", "http", "redis", "postgres", "mysql"])
 @pytest.mark.slow
 def test_a_retry_without_backoff_is_a_warning(lab, attempt, target, error):
-    [warning] = warnings(run(lab, server(lab, SERVER), RETRIES + f"repeat(lambda: {attempt})", verb=JSON))
+    [warning] = warnings(lab, run(lab, server(lab, SERVER), RETRIES + f"repeat(lambda: {attempt})", verb=JSON))
     assert (warning["name"], warning["node"], warning["targets"]) == ("retry-storm", "n2", [target])
     assert f"({error})" in warning["detail"] and warning["per_second"] > 50
 
@@ -64,7 +53,8 @@ def test_a_campaign_names_the_seed_of_a_storm_and_a_key_makes_it_fail(lab):
     scenario = lab, server(lab, SERVER), RETRIES + "repeat(refused, 120)"
     fuzz = "fuzz --seeds 3..4 --jobs 1 --verify-every 0"
     assert re.search(r"retry-storm in 2 runs, first in seed 0x3: n2 .* \d+ times a second", run(*scenario, verb=fuzz))
-    assert "no-retry-storm" in run(*scenario, code=1, severity={"retry-storm": "fail"})
+    output = run(*scenario, code=1, verb=JSON, severity={"retry-storm": "fail"})
+    assert lab.finding(output)["property"] == "no-retry-storm"
 
 
 @pytest.mark.parametrize("client", [
@@ -73,14 +63,14 @@ def test_a_campaign_names_the_seed_of_a_storm_and_a_key_makes_it_fail(lab):
     "repeat(lambda: echo(b'HTTP/1.1 404 Not found'))",
 ], ids=["tasks that sleep", "an answer"])
 def test_many_failures_need_be_no_storm(lab, client):
-    assert warnings(run(lab, server(lab, SERVER), RETRIES + client, verb=JSON)) == []
+    assert warnings(lab, run(lab, server(lab, SERVER), RETRIES + client, verb=JSON)) == []
 
 
 def test_the_operations_of_a_workload_are_no_retries(lab):
     work = "def work():\n    try: return connect(b'10.0.0.1') and not time.sleep(0.1)\n    except OSError: pass"
     refusal = fault("connection-limit", 0, 1, error="refused")
     output = run(lab, server(lab, SERVER), driver(lab, work, rate=1000), refusal, chaos=1, verb=JSON)
-    assert report(output)["operations"]["fail"] > 150 and warnings(output) == []
+    assert lab.report(output)["operations"]["fail"] > 150 and warnings(lab, output) == []
 
 
 RECONNECTS = """
@@ -107,7 +97,7 @@ def reconnecting(lab, handler, kind="connection-reset", **keys):
 
 @pytest.mark.parametrize("handler, kind", [("kept.append(connection)", "sockets"), ("start(beat)", "threads")])
 def test_a_plain_leak_at_each_reconnect_is_a_finding(lab, handler, kind):
-    finding = report(reconnecting(lab, handler, code=1))["finding"]
+    finding = lab.finding(reconnecting(lab, handler, code=1))
     assert (finding["property"], finding["kind"]) == ("no-leak", f"client leaks {kind}")
     assert re.search(r"^n2 .* had 0 at the start, 1 at .* 9 at .* n1:7000", finding["detail"])
 
@@ -119,7 +109,7 @@ def test_a_plain_leak_at_each_reconnect_is_a_finding(lab, handler, kind):
     ("kept.append(connection)", "sockets", {"severity": {"leak": "warn"}}),
 ], ids=["threads", "descriptors", "children", "timeouts", "by its key"])
 def test_another_leak_is_a_warning(lab, handler, kind, keys):
-    [warning] = warnings(reconnecting(lab, handler, **keys))
+    [warning] = warnings(lab, reconnecting(lab, handler, **keys))
     assert warning["kind"] == f"client leaks {kind}" and warning["counts"][-1] == warning["counts"][0] + 9
 
 
@@ -128,7 +118,8 @@ def test_another_leak_is_a_warning(lab, handler, kind, keys):
     ("pass", "connection-drop", 0),
 ], ids=["a leak", "a bounded pool", "half-open connections"])
 def test_the_key_fails_only_a_leak(lab, handler, kind, code):
-    assert '"no-leak"' in reconnecting(lab, handler, kind, code=code, severity={"leak": "fail"})
+    properties = lab.report(reconnecting(lab, handler, kind, code=code, severity={"leak": "fail"}))["properties"]
+    assert [entry["status"] for entry in properties if entry["name"] == "no-leak"] == ["violated" if code else "holds"]
 
 
 def test_a_pool_that_keeps_its_broken_sockets_for_a_while_does_not_leak(lab):
@@ -141,7 +132,7 @@ def work():
     return True"""
     script = [fault("connection-reset", 1 + 2 * number, 1, "n2") for number in range(6)]
     output = run(lab, server(lab, SERVER), driver(lab, work), *script, chaos=16, verb=JSON)
-    assert [warning["kind"] for warning in warnings(output)] == ["client leaks sockets"]
+    assert [warning["kind"] for warning in warnings(lab, output)] == ["client leaks sockets"]
 
 
 PROBE = """
@@ -167,8 +158,10 @@ def test_descriptors_run_out_as_on_linux(lab):
     limit = "resource.setrlimit(resource.RLIMIT_NOFILE, (spare + 1, spare + 1))"
     subprocess.run(python(lab, "native.py", PROBE % limit), cwd=lab.folder, check=True)
     output = run(lab, server(lab, SERVER), PROBE % "time.sleep(2)" + "time.sleep(2); os.pipe()",
-                 fault("fd-exhaustion", 1, 2, "n2"))
-    assert "as on Linux" in output and "descriptor-limits-hit 1" in output and "waived" not in output
+                 fault("fd-exhaustion", 1, 2, "n2"), verb=JSON + " --follow")
+    report = lab.report(output)
+    assert "as on Linux" in output and report["faults"]["descriptor-limits-hit"] == 1
+    assert "waived" not in report.get("clients", {})
 
 
 ACCEPTS = """
@@ -208,8 +201,8 @@ except OSError as error: print("saw", type(error).__name__)
 else: print("saw", new.recv(9))
 assert ask(old) == "?"
 time.sleep(2); assert ask(connect()) == "?"
-""", fault("connection-limit", 1, 2, error=error), fault("connection-limit", 1, 5, port=7001))
-    assert f"saw {seen}" in output and "connection-limits-hit 1" in output
+""", fault("connection-limit", 1, 2, error=error), fault("connection-limit", 1, 5, port=7001), verb=JSON + " --follow")
+    assert f"saw {seen}" in output and lab.report(output)["faults"]["connection-limits-hit"] == 1
 
 
 def test_a_retry_of_an_outside_service_is_seen_through_tls(lab):
@@ -223,6 +216,6 @@ name = "api.example.com"
 connection = ssl.create_default_context().wrap_socket(socket.create_connection((name, 443)), server_hostname=name)
 for _ in range(250): connection.send(b"GET / HTTP/1.1\\r\\n\\r\\n"); connection.recv(999); time.sleep(0.001)
 """)
-    [warning] = warnings(run(lab, server(lab, mock, stands_for="https://api.example.com"),
-                             {"command": ["/usr/bin/python3", "-S", "tls.py"]}, verb=JSON))
+    [warning] = warnings(lab, run(lab, server(lab, mock, stands_for="https://api.example.com"),
+                                  {"command": ["/usr/bin/python3", "-S", "tls.py"]}, verb=JSON))
     assert warning["node"] == "n2" and "n1:443 (HTTP 503)" in warning["detail"]

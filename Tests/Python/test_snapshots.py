@@ -292,8 +292,8 @@ assert os.wait()[1] == 0
 
 def test_a_snapshot_hides_no_memory_from_the_limit(lab):
     scenario(lab, "early = b'a' * (40 << 20); snapshot(); late = b'a' * (28 << 20)")
-    assert "node-within-limits" in lab.orrery(
-        "fuzz s.json5?system.options.memory_mib=64 --allow-scenario --runs 1 --no-story", 1)
+    output = lab.orrery("fuzz s.json5?system.options.memory_mib=64 --allow-scenario --runs 1 --no-story --json", 1)
+    assert lab.finding(output)["property"] == "node-within-limits"
 
 
 def test_runs_per_boot_cannot_vary(lab):
@@ -313,9 +313,10 @@ def test_a_campaign_with_shared_boots_can_be_split_and_merged(lab):
     scenario(lab, "snapshot(); assert os.urandom(1)[0] < 128")
     for part in [1, 2]:
         fuzz(lab, f"--runs 16 --part {part}/2 --out {part}.jsonl --no-story", 1)
-    whole = fuzz(lab, "--runs 16 --no-story", 1, mode="off")
-    pattern = r"in 16 runs.*?seen (\d+)x.*?@(0x\w+)"
-    assert re.search(pattern, lab.orrery("merge 1.jsonl 2.jsonl", 1)).groups() == re.search(pattern, whole).groups()
+    outputs = fuzz(lab, "--runs 16 --no-story --json", 1, mode="off"), lab.orrery("merge 1.jsonl 2.jsonl --json", 1)
+    assert [lab.report(output)["runs"] for output in outputs] == [16, 16]
+    whole, merged = map(lab.finding, outputs)
+    assert (merged["runs"], merged["seed"]) == (whole["runs"], whole["seed"])
 
 
 @pytest.mark.parametrize("verb, load, depth", [("explain", 2_000_000, 1), ("why --futures 5 --jobs 1", 1, 0)])

@@ -36,7 +36,14 @@ def scenario(lab, script, programs=None, test=SUITE):
 
 
 def unchecked_story(lab):
-    return json.loads(lab.orrery("run s.json5 --allow-scenario --json", 1))["story"]
+    return lab.report(lab.orrery("run s.json5 --allow-scenario --json", 1))["story"]
+
+
+def suspicion_ms(story):
+    """When the fault began that a story suspects without having shown that it is needed."""
+    assert not story["cause"]["is_needed"]
+    [fault] = [fault for fault in story["faults"] if fault["name"] == story["cause"]["fault"]]
+    return round(fault["begins_ns"] / 1e6)
 
 
 @pytest.mark.parametrize("fault", ["connection-reset", "crash"])
@@ -56,7 +63,7 @@ def test_reruns_overrule_a_wrong_suspect(lab):
            "time.sleep(5)\nassert not was_paused\n"
     pauses = [{"at": at, "for": "1s", "do": "pause", "node": "client"} for at in ("1s", "6s")]
     scenario(lab, pauses, test="import time\nstart = time.monotonic()\n" + late)
-    assert "pause at 6000.0 ms, is suspected" in unchecked_story(lab)["cause"]["text"]
+    assert suspicion_ms(unchecked_story(lab)) == 6000
     text = lab.orrery("run s.json5 --allow-scenario", 1)
     assert "pause at 1000.0 ms, is needed, and enough" in text and "6000.0 ms" not in text, text
 
@@ -65,7 +72,7 @@ def test_a_stall_names_its_dropped_connection_and_when_tcp_gives_up(lab):
     scenario(lab, [*PAUSES, {"at": "2500ms", "for": "1s", "do": "connection-drop", "node": "broker"}],
              test="import socket\nsocket.create_connection(('broker', 7000)).recv(9)\n")
     story = unchecked_story(lab)
-    assert "the connection-drop at 2.5000 s, is suspected" in story["cause"]["text"]
+    assert suspicion_ms(story) == 2500
     assert ("n3 still waits in recvfrom without a timeout on its connection to n1:7000; F1 dropped it silently at "
             "2.5000 s. TCP never gives up on it") in " ".join(step["text"] for step in story["happened"])
 

@@ -1,6 +1,5 @@
 """The fields of findings, and the identity of a failed test in baselines and in the table of `orrery test`."""
 import json
-import re
 
 import pytest
 
@@ -49,12 +48,14 @@ def test_each_test_has_one_row_with_its_own_seed(lab):
         case $ORRERY_SEED in 0x1) file=cart;; *) file=user;; esac
         echo "FAILED $file.py::test_create - KeyError"
         echo "<testcase classname='$file' name='test_create'><failure/></testcase>" >report.xml; exit 1""")
-    text = lab.orrery("test -q --jobs 1 --seed 1 --runs 2 -- sh suite.sh", 1, PATH=PATH)
-    assert re.findall(r"\w+\.test_create|--replay 0x\d", text) == [
-        "cart.test_create", "--replay 0x1", "user.test_create", "--replay 0x2"]
+    tests = lab.report(lab.orrery("test -q --json --jobs 1 --seed 1 --runs 2 -- sh suite.sh", 1, PATH=PATH))["tests"]
+    assert [(test["suite"], test["name"], test["seeds"]) for test in tests] == [
+        ("cart", "test_create", ["0x1"]), ("user", "test_create", ["0x2"])]
+    assert all(f"--replay {test['seeds'][0]} " in test["replay"] for test in tests)
 
 
 def test_a_name_that_extends_another_has_a_row_of_its_own(lab):
     lab.write("suite.sh", "printf 'not ok - %s\\n' 'GET /a' 'GET /a/1' 'GET /a with the error 404'; exit 1")
-    text = lab.orrery("test -q --jobs 1 --seed 1 --runs 1 -- sh suite.sh", 1, PATH=PATH)
-    assert text.startswith("3 failed") and text.count("--replay 0x1") == 3
+    tests = lab.report(lab.orrery("test -q --json --jobs 1 --seed 1 --runs 1 -- sh suite.sh", 1, PATH=PATH))["tests"]
+    assert sorted(test["name"] for test in tests) == ["GET /a", "GET /a with the error 404", "GET /a/1"]
+    assert all(test["runs"]["failed"] == 1 and "--replay 0x1 " in test["replay"] for test in tests)
