@@ -118,10 +118,11 @@ struct RunnerTests {
     }
   }
 
-  @Test func `a program that crashes is a failed test, and hides no later one`() {
-    let crash = ProgramScript.crashLine(of: "a.test", code: "2")
+  @Test func `a crash in a script of an earlier release is a failed test, and hides no later one`()
+  {
+    let crash = "not ok - a.test, which crashed with code 2"
     let log = "=== RUN   TestA¶panic: x¶\(crash)¶=== RUN   TestB¶--- FAIL: TestB (0.00s)¶FAIL"
-    #expect(names(log) == ["TestB", "a.test, which crashed with code 2"])
+    #expect(names(log) == ["TestA", "TestB", "a.test, which crashed with code 2"])
   }
 
   @Test(arguments: [

@@ -39,11 +39,11 @@ def test_every_package_runs_in_its_folder_and_none_natively(lab, go):
     assert "go-build" not in script.read_text()
 
 
-@pytest.mark.parametrize("end, words", [
-    ('go panic("boom"); select {}', "fails a/a.test, which crashed with code 2"), ("os.Exit(1)", "FAIL a/a.test")])
-def test_a_package_that_ends_without_naming_a_test_is_named(lab, go, end, words):
+@pytest.mark.parametrize("end", ['go panic("boom"); select {}', "os.Exit(1)"])
+def test_a_test_that_ends_its_program_is_named(lab, go, end):
     lab.write("a/a_test.go", FIRST.replace('t.Fatal("broken")', end))
-    assert words in go("--runs 1 --seed 1 --jobs 1 -- go test ./...", 1)
+    output = go("--runs 1 --seed 1 --jobs 1 -- go test ./...", 1)
+    assert "TestBroken" in output and "which crashed" not in output
 
 
 def test_a_seed_repeats_its_run_after_a_rebuild(lab, go):

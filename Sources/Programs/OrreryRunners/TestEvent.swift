@@ -43,6 +43,8 @@ enum TestEvent {
   case foundNoTests
   /// A package has run tests, and the runner may not say how many.
   case ranUncountedTests
+  /// A package of Go has succeeded without any output, which with `-v` means that it has run no test.
+  case silentPackage
   /// The runner took the results of a package or task from its cache, and did not run those tests.
   case cached(suite: String)
   /// The runner exits with this code if it finds no test.

@@ -60,6 +60,11 @@ package struct TestResults {
     readings.contains { if case .ranUncountedTests = $0.event { true } else { false } }
   }
 
+  /// Whether a package of Go has succeeded without any output.
+  package var hasSilentPackage: Bool {
+    readings.contains { if case .silentPackage = $0.event { true } else { false } }
+  }
+
   /// The packages or tasks whose results a runner took from its cache, so that their tests did not run.
   package var cachedSuites: [String] {
     readings.compactMap {

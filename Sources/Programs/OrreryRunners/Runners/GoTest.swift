@@ -1,4 +1,5 @@
 import Determinism
+import ProtocolKit
 import Text
 
 /// Reads the output of `go test` and of Go's test programs, with or without `-v`.
@@ -6,41 +7,74 @@ import Text
 /// What a test logs is indented or follows a file and line. What it prints directly lies between its `=== RUN` and
 /// its result, and may even be the whole output of another test program.
 struct GoTest: Runner {
+  /// What is known of a test since its latest `=== RUN`.
+  private struct Announcement {
+    let line: Int
+    var isPaused: Bool = false
+    var hasEnded: Bool = false
+    /// The last message that the test has logged, which is its reason if it skips.
+    var message: String?
+  }
+
   /// The line at which the current test program began; nil between programs.
   private var scope: Int?
   /// The line at which the previous program began, until `go test` has named its package.
   private var unnamedScope: Int?
+  /// Whether Orrery's script has started the current program, and so will report its end.
+  private var isScripted: Bool = false
   /// Whether the current program announces its tests, so that a result without `=== RUN` was printed by a test.
   private var isVerbose: Bool = false
-  /// For each announced test, the line of its latest `=== RUN`, and whether a result has followed.
-  private var announced: SortedMap<String, (line: Int, hasEnded: Bool)> = SortedMap()
-  /// The top-level tests that have begun, and have neither ended nor paused; all but one are printed or crashed.
-  private var running: [(test: TestID, line: Int)] = []
+  /// Whether the current program has printed `PASS`, `FAIL`, or that it has no tests to run.
+  private var hasVerdict: Bool = false
+  private var announced: SortedMap<String, Announcement> = SortedMap()
+  private var activity: GoActivity = GoActivity()
+  /// The test whose messages follow.
+  private var speaker: String?
+  /// The packages that have succeeded without any output, as all do without `-v`.
+  private var silentPackages: [(name: String, line: Int)] = []
   /// The top-level test whose result came last; the results of its subtests follow it.
   private var lastParent: String?
   /// The indentation of the runner's own top-level lines; nil before the first.
   private var margin: Int?
-  private var previous: String = ""
 
   mutating func read(_ line: OutputLine, into transcript: inout Transcript) {
     let text: String = line.text
-    defer { previous = text }
     let isAtMargin: Bool = line.indentation <= margin ?? line.indentation
-    if let name = text.following("=== RUN ")?.trimmed, isAtMargin {
+    if let suite = ProgramScript.suite(in: line, builtBy: "go") {
+      self = GoTest()
+      (scope, isScripted, margin) = (line.number, true, 0)
+      transcript.beginRun(hasBanner: true)
+      transcript.suiteNames[line.number] = suite
+    } else if isScripted, let end = ProgramScript.end(in: line) {
+      read(end, into: &transcript)
+    } else if let name = text.following("=== RUN ")?.trimmed, isAtMargin {
       announce(name, in: line, into: &transcript)
-    } else if let name = text.following("=== PAUSE ")?.trimmed {
-      running.removeAll { $0.test.name == name }
+    } else if text.hasPrefix("=== "), isAtMargin {
+      read(switch: line)
     } else if let (verdict, name) = Self.result(in: text) {
       guard isOwn(resultOf: name, in: line, isAtMargin: isAtMargin) else { return }
       read(verdict, of: name, in: line, into: &transcript)
     } else if isAtMargin {
-      read(ending: text, into: &transcript)
+      activity.read(text)
+      read(ending: line, into: &transcript)
+    } else if let speaker, let message = text.after(".go:")?.after(": ") {
+      announced[speaker]?.message = message
     }
   }
 
   mutating func finish(_ transcript: inout Transcript) {
-    guard let count = count(in: transcript), let last = transcript.entries.last else { return }
-    transcript.emit(.totals(count), at: last.line)
+    if let scope, let last = transcript.entries(since: scope).last {
+      if let count = count(of: scope, in: transcript) {
+        transcript.emit(.totals(count), at: last.line)
+      }
+      blameRunningTests(in: &transcript)
+    }
+    // Other packages show that `-v` was on, so these have left before `m.Run`.
+    for package in silentPackages where !announced.isEmpty {
+      for event in WholeProgram.silence(as: TestID(name: package.name)) {
+        transcript.emit(event, at: package.line)
+      }
+    }
   }
 
   private mutating func announce(
@@ -49,14 +83,31 @@ struct GoTest: Runner {
     if scope == nil { transcript.beginRun(hasBanner: true) }
     transcript.recogniseRun()
     let test: TestID = enter(name, in: line)
-    (isVerbose, margin) = (true, line.indentation)
-    announced[name] = (line.number, false)
-    if let parent = name.before("/") {
-      announced[parent] = announced[parent] ?? (line.number, false)
-    } else {
-      running.append((test, line.number))
+    (isVerbose, margin, speaker) = (true, line.indentation, name)
+    announced[name] = Announcement(line: line.number)
+    if let parent = name.before("/"), announcement(of: parent) == nil {
+      announced[parent] = Announcement(line: line.number)
     }
+    activity.begin((test, line.number))
     transcript.emit(.began(test))
+  }
+
+  /// Reads `=== PAUSE`, `=== CONT` or `=== NAME`; before Go 1.20, `CONT` also marked whose messages follow.
+  private mutating func read(switch line: OutputLine) {
+    let words: [Substring] = line.text.split(separator: " ")
+    guard let scope, words.count == 3, let known = announcement(of: String(words[2])) else {
+      return
+    }
+    let test: TestID = TestID(name: String(words[2]), scope: scope)
+    speaker = test.name
+    if words[1] == "PAUSE" { activity.pause(test) }
+    if words[1] == "CONT", known.isPaused { activity.resume((test, line.number)) }
+    announced[test.name]?.isPaused = words[1] == "PAUSE"
+  }
+
+  /// What the current program, and not an earlier one with a test of that name, has announced.
+  private func announcement(of name: String) -> Announcement? {
+    announced[name].flatMap { $0.line >= scope ?? .max ? $0 : nil }
   }
 
   /// Identifies a test of the current program, which begins with this line if there is none.
@@ -73,7 +124,7 @@ struct GoTest: Runner {
     {
       return false
     }
-    if isVerbose, announced[name] == nil { return false }
+    if isVerbose, announcement(of: name) == nil { return false }
     guard let parent = name.before("/") else { return isAtMargin }
     return isVerbose || parent == lastParent ?? parent
   }
@@ -81,104 +132,141 @@ struct GoTest: Runner {
   private mutating func read(
     _ verdict: String, of name: String, in line: OutputLine, into transcript: inout Transcript
   ) {
-    if let index = running.lastIndex(where: { $0.test.name == name }) {
+    if let (test, start) = activity.end(name) {
       // No other test runs beside one that has not paused, so it has printed whatever seemed to be about others.
-      let (test, start): (TestID, Int) = running[index]
       transcript.withdraw(since: start) { entry in
-        entry.event.test.map { $0 != test && !Self.isSubtest($0, of: test) } ?? true
+        if case .explained = entry.event { return true }
+        return entry.event.status == .unfinished
+          || entry.event.test.map { $0 != test && !Self.isSubtest($0, of: test) } ?? true
       }
       transcript.resumeRun(containing: start)
-      running.removeSubrange(index...)
-      (scope, isVerbose) = (test.scope, true)
+      silentPackages.removeAll { $0.line > start }
+      (scope, unnamedScope, isVerbose) = (test.scope, nil, true)
     }
     transcript.enterRun()
     let test: TestID = enter(name, in: line)
-    if isVerbose, let (start, hasEnded) = announced[name] {
+    let known: Announcement? = announcement(of: name)
+    if let known {
       // The runner's verdict comes after any that the test has printed about itself.
-      if hasEnded { transcript.withdraw(since: start + 1) { $0.event.test == test } }
-      announced[name] = (start, true)
+      if known.hasEnded { transcript.withdraw(since: known.line + 1) { $0.event.test == test } }
+      announced[name]?.hasEnded = true
     }
     if !name.has("/") { (lastParent, margin) = (name, line.indentation) }
     switch verdict {
     case "PASS": transcript.emit(.passed(test))
-    case "SKIP": transcript.emit(.skipped(test, reason: previous.after("_test.go:")?.after(": ")))
+    case "SKIP": transcript.emit(.skipped(test, reason: known?.message))
     default: transcript.emit(.failed(test, line.text.hasPrefix("--- ") ? .byDuration : .unknown))
     }
   }
 
   /// Reads the lines that end a test program: its own verdict, and that of `go test` with the package's name.
-  private mutating func read(ending text: String, into transcript: inout Transcript) {
-    let emptyNotices: [String] = [
-      "testing: warning: no tests to run", "[no tests to run]", "[no test files]",
-    ]
-    if emptyNotices.contains(where: text.hasSuffix) { transcript.emit(.foundNoTests) }
-    if text.hasPrefix("ok  \t") && !text.has("[no tests to run]")
-      || text == "PASS" && !previous.hasSuffix("no tests to run")
+  private mutating func read(ending line: OutputLine, into transcript: inout Transcript) {
+    let text: String = line.text
+    let isBusy: Bool = scope.map(activity.isBusy(in:)) ?? false
+    if let package = PackageLine(text) {
+      if !isScripted { read(package, at: line.number, into: &transcript) }
+    } else if ProgramScript.failedTest(in: text) != nil {
+      endProgram(in: &transcript)
+    } else if isBusy {
+      return
+    } else if ["testing: warning: no tests to run", "[no test files]"].contains(
+      where: text.hasSuffix)
     {
+      transcript.emit(.foundNoTests)
+      hasVerdict = !text.hasSuffix("]")
+    } else if text == "PASS" || text == "FAIL" {
+      if text == "PASS", !hasVerdict { transcript.emit(.ranUncountedTests) }
+      if isScripted { hasVerdict = true } else { endProgram(in: &transcript) }
+    }
+  }
+
+  private mutating func read(
+    _ package: PackageLine, at line: Int, into transcript: inout Transcript
+  ) {
+    let isEmpty: Bool = package.remarks.hasSuffix("[no tests to run]")
+    let hasBlamed: Bool = endProgram(in: &transcript)
+    defer { activity.forgetPanic() }
+    // A package that was not built has no program, so the one before it is another's.
+    let ended: Int? = unnamedScope.take().flatMap { package.isBuilt ? $0 : nil }
+    if let ended {
+      transcript.suiteNames[ended] = package.name
+      transcript.extendRun()
+    }
+    if !package.isSuccess {
+      guard !hasBlamed, ended.flatMap({ count(of: $0, in: transcript) })?.failed ?? 0 == 0 else {
+        return
+      }
+      for event in WholeProgram.failure(
+        as: package.failure, because: package.isBuilt ? activity.lastWords : nil)
+      { transcript.emit(event) }
+    } else if isEmpty {
+      transcript.emit(.foundNoTests)
+    } else if package.remarks.hasPrefix("(cached)") {
+      if let ended { transcript.withdraw(since: ended) { _ in true } }
+      transcript.emit(.cached(suite: package.name))
+    } else {
       transcript.emit(.ranUncountedTests)
+      guard ended == nil else { return }
+      silentPackages.append((package.name, line))
+      transcript.emit(.silentPackage)
     }
-    let package: Substring? = (text.following("ok  \t") ?? text.following("FAIL\t"))?
-      .prefix { $0 != "\t" && $0 != " " }
-    let hasCrashed: Bool = ProgramScript.failedTest(in: text) != nil
-    guard package != nil || text == "PASS" || text == "FAIL" || hasCrashed else { return }
-    if scope != nil {
-      if let count = count(in: transcript) { transcript.emit(.totals(count)) }
-      transcript.endRun()
-      (unnamedScope, scope, isVerbose, lastParent) = (scope, nil, false, nil)
-    }
-    guard let package, let ended = unnamedScope.take() else { return }
-    transcript.suiteNames[ended] = String(package)
-    transcript.extendRun()
   }
 
-  /// Counts the current program's tests that have no subtests, since a parent passes even if all of those are skipped.
-  private func count(in transcript: Transcript) -> TestCount? {
-    guard let scope else { return nil }
-    var results: [(name: String, isSkipped: Bool)] = []
+  /// Reads the line with which Orrery's script reports the exit code of the current program.
+  private mutating func read(_ end: ProgramScript.End, into transcript: inout Transcript) {
+    let count: TestCount? = scope.flatMap { self.count(of: $0, in: transcript) }
+    let isSilent: Bool = end.code == 0 && count == nil && !hasVerdict
+    let events: [TestEvent] =
+      end.isUnexplained(by: count)
+      ? WholeProgram.failure(as: end.failure, because: activity.lastWords)
+      : isSilent ? WholeProgram.silence(as: .unnamed(at: scope ?? 0)) : []
+    if !endProgram(in: &transcript) { for event in events { transcript.emit(event) } }
+    self = GoTest()
+  }
+
+  /// Ends the current program, if there is one, and returns whether it has died in a test.
+  @discardableResult private mutating func endProgram(in transcript: inout Transcript) -> Bool {
+    hasVerdict = false
+    guard let ended = scope else { return false }
+    if let count = count(of: ended, in: transcript) { transcript.emit(.totals(count)) }
+    transcript.endRun()
+    defer { (unnamedScope, scope, isVerbose, lastParent) = (ended, nil, false, nil) }
+    return blameRunningTests(in: &transcript)
+  }
+
+  /// Reports the tests in which the current program has stopped, and returns whether there are any.
+  @discardableResult private func blameRunningTests(in transcript: inout Transcript) -> Bool {
+    let unfinished: [GoActivity.Start] = scope.map(activity.unfinished(in:)) ?? []
+    for (test, line) in unfinished {
+      transcript.emit(.unfinished(test), at: line)
+      if let reason = activity.lastWords { transcript.emit(.explained(test, reason), at: line) }
+    }
+    return !unfinished.isEmpty
+  }
+
+  /// Counts a program's tests, each once however often it ran; nil if none has ended.
+  ///
+  /// A test with subtests counts only if it alone has failed, since it passes even if all of them are skipped.
+  private func count(of scope: Int, in transcript: Transcript) -> TestCount? {
+    let unfinished: [TestResult] = activity.unfinished(in: scope).map {
+      TestResult($0.test.name, status: .unfinished)
+    }
+    let ended: [TestResult] = transcript.entries(since: scope).compactMap { entry in
+      entry.event.status.map { TestResult(entry.event.test?.name ?? "", status: $0) }
+    }
+    guard !ended.isEmpty else { return nil }
+    let results: [TestResult] = (ended + unfinished).combinedByName
+    // For each test with subtests, whether one of them has failed.
     var parents: SortedMap<String, Bool> = SortedMap()
-    for entry in transcript.entries(since: scope) {
-      if case .began = entry.event { continue }
-      guard let name = entry.event.test?.name else { continue }
-      let isSkipped: Bool = if case .skipped = entry.event { true } else { false }
-      results.append((name, isSkipped))
-      for end in name.indices where name[end] == "/" { parents[String(name[..<end])] = true }
+    for result in results {
+      for end in result.name.indices where result.name[end] == "/" {
+        let parent: String = String(result.name[..<end])
+        parents[parent] = parents[parent] == true || result.status == .failed
+      }
     }
-    let leaves: [Bool] = results.filter { parents[$0.name] == nil }.map(\.isSkipped)
-    return results.isEmpty ? nil : TestCount(total: leaves.count, skipped: leaves.count { $0 })
-  }
-
-  /// The verdict and the test in a line such as `--- FAIL: TestPay (0.01s)`; nil for any other line.
-  private static func result(in text: String) -> (verdict: String, name: String)? {
-    guard text.has("--- ") else { return nil }
-    for verdict in ["FAIL", "PASS", "SKIP"] {
-      guard let rest = text.after("--- \(verdict): ") else { continue }
-      return (verdict, (rest.before(" (") ?? rest).trimmed)
+    let counted: [TestResult] = results.filter { result in
+      parents[result.name].map { !$0 && result.status == .failed } ?? true
     }
-    return nil
-  }
-
-  /// Whether a test was started by another one, directly or not.
-  static func isSubtest(_ test: TestID, of parent: TestID) -> Bool {
-    test.scope == parent.scope && test.name.hasPrefix(parent.name + "/")
-  }
-
-  static func failedTest(in text: String) -> String? {
-    result(in: text).flatMap { $0.verdict == "FAIL" ? $0.name : nil }
-  }
-
-  static func isHeading(_ line: String) -> Bool { line.hasPrefix("=== RUN") }
-
-  static func timingHints(in line: OutputLine) -> [TimingHint] {
-    if line.text.hasPrefix("=== RUN") { return [.boundary] }
-    // With several packages, `go test` holds the output of each back until it has ended.
-    guard line.text.hasPrefix("FAIL\t"), let duration = line.text.split(separator: "\t").last else {
-      return []
-    }
-    return [.heldBack(duration: String(duration))]
-  }
-
-  /// The last message that a test has logged in its report, without the file and line.
-  static func message(in lines: [String]) -> String? {
-    lines.last { $0.has("_test.go:") }?.after(": ")
+    return TestCount(of: counted.map(\.status))
   }
 }

@@ -13,12 +13,35 @@ extension Pytest {
   static let fixtureSigns: FixtureSigns = FixtureSigns(
     setup: ["ERROR at setup of "], teardown: ["ERROR at teardown of "])
 
-  static func isStarted(by command: [String]) -> Bool { position(in: command) != nil }
+  /// Asks the summary for the failures, errors, skips and passes.
+  private static let summaryOption: String = "-rfEsp"
+
+  static var name: String { "pytest" }
+
+  /// A verbosity of 1 names each test as it begins, and 2 leaves that after a `-q` in a script.
+  ///
+  /// Since pytest 8 the names have a setting of their own, which no `-q` changes.
+  static var variables: [RunnerVariable] {
+    let options: String = "--verbosity=2 -o verbosity_test_cases=1 \(summaryOption)"
+    return [RunnerVariable(name: "PYTEST_ADDOPTS", value: options)]
+  }
+
+  static func isStarted(by command: [String]) -> Bool {
+    let listings: [String] = [
+      "--version", "-V", "--help", "-h", "--collect-only", "--collectonly", "--co", "--fixtures",
+      "--markers",
+    ]
+    return position(in: command).map { !command[$0...].contains(where: listings.contains) } ?? false
+  }
 
   static func namingEveryTest(in command: [String]) -> [String] {
     guard let index = position(in: command) else { return command }
-    // An option of the user's comes later, and so overrides it.
-    return command[...index] + ["-rfEsp"] + command[(index + 1)...]
+    let own: ArraySlice<String> = command[(index + 1)...].prefix { $0 != "--" }
+    let isVerbose: Bool = own.contains { $0.hasPrefix("-v") || $0.hasPrefix("--verbos") }
+    // The last option counts: the user's `-r` overrides Orrery's, and Orrery's verbosity overrides a `-q`.
+    let verbosity: [String] = isVerbose ? [] : ["--verbosity=1"]
+    return Array(command[...index]) + [summaryOption] + Array(own) + verbosity
+      + Array(command[own.endIndex...])
   }
 
   /// The index of the word that names pytest in a command; nil if the command does not run it.
@@ -37,7 +60,18 @@ extension Pytest {
     let name: String = rest.before(" - ") ?? rest
     // A parameter may hold what otherwise ends the name.
     let whole: String = name.has("[") ? rest.before("] - ").map { $0 + "]" } ?? rest : name
-    return whole.after("scenario/") ?? whole
+    return shortened(whole)
+  }
+
+  /// A test's name without the way from the folder in which pytest was started to the scenario's.
+  static func shortened(_ name: String) -> String { name.after("scenario/") ?? name }
+
+  /// The test in a line of the summary such as `SUBFAILED(i=1) a.py::test_pay - boom`; nil for any other line.
+  static func testOfFailedSubtest(in text: String) -> String? {
+    guard let rest = text.after("SUBFAIL"), let path = rest.before("::"),
+      let space = path.lastIndex(of: " ")
+    else { return nil }
+    return failedTest(in: "FAILED" + rest.dropFirst(path[..<space].count))
   }
 
   static func isHeading(_ line: String) -> Bool {
@@ -84,7 +118,9 @@ extension Pytest {
     guard let index = words.lastIndex(of: "in"), index + 2 < words.count, words[0] != "0",
       Int(words[index + 1]) != nil, words[index + 2].count == 3, words[index + 2].hasSuffix("s")
     else { return nil }
-    let outcomes: [String] = ["passed", "failed", "xpassed", "skipped", "xfailed", "deselected"]
+    let outcomes: [String] = [
+      "passed", "failed", "xpassed", "skipped", "xfailed", "deselected", "error", "errors",
+    ]
     let isEmpty: Bool =
       words.starts(with: ["no", "tests"]) || line.counts(["warning", "warnings"])
       || line.counts(["test", "tests"]) && words[2] == "collected"

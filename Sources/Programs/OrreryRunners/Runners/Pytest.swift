@@ -3,7 +3,7 @@ import Text
 
 /// Reads the output of pytest: a banner, progress signs, a report for each failure, a summary, and the totals.
 ///
-/// Only the summary names tests. What a test printed stands among the progress signs, or in its report after a
+/// The summary names tests, and with `-v` the progress does too. What a test printed stands among the progress signs, or in its report after a
 /// line such as `--- Captured stdout call ---`, and may even be the whole output of another pytest.
 struct Pytest: Runner {
   /// The part of the output that is being read.
@@ -30,11 +30,15 @@ struct Pytest: Runner {
   private var reportsPasses: Bool = false
   /// The titles of the reports that no line of the summary has claimed yet.
   private var titles: [(text: String, line: Int)] = []
+  /// What the latest run has said about its tests.
+  private var session: PytestSession = PytestSession(start: 0)
+  /// The runs before it.
+  private var earlier: [PytestSession] = []
 
   mutating func read(_ line: OutputLine, into transcript: inout Transcript) {
-    if let totals = Self.totals(in: line) {
-      read(totals, into: &transcript)
-    } else if line.text.hasPrefix("===") {
+    if Self.totals(in: line) != nil {
+      read(totals: line, into: &transcript)
+    } else if line.text.hasPrefix("===") || line.text.has("= test session starts =") {
       read(rule: line, into: &transcript)
     } else if let title = Self.title(in: line.text) {
       read(title: title, in: line, into: &transcript)
@@ -42,6 +46,8 @@ struct Pytest: Runner {
       (section, hasCapturedOutput) = (.capturedOutput, true)
     } else if section != .capturedOutput || !transcript.isInRun {
       read(progress: line, into: &transcript)
+      if section == .progress { read(verbose: line, into: &transcript) }
+      session.read(remark: line)
       // Without a banner the lines may be an excerpt that lacks the rule above the summary.
       if section == .summary ? line.indentation == 0 : !hasBanner {
         read(summary: line, into: &transcript)
@@ -49,23 +55,57 @@ struct Pytest: Runner {
     }
   }
 
+  mutating func finish(_ transcript: inout Transcript) {
+    for entry in (earlier + [session]).flatMap(\.events) {
+      transcript.emit(entry.event, at: entry.line)
+    }
+  }
+
   private mutating func begin(at line: Int, hasBanner: Bool, in transcript: inout Transcript) {
     transcript.beginRun(hasBanner: hasBanner)
-    self = Pytest()
+    // A run without a banner is noticed only after its progress.
+    if hasBanner || session.hasSummary { beginSession(at: line, hasBanner: hasBanner) }
+    (section, hasCapturedOutput, width, reportsPasses, titles) = (.progress, false, 0, false, [])
     self.hasBanner = hasBanner
     start = hasBanner ? line : transcript.lineAfterPreviousRun
+  }
+
+  private mutating func beginSession(at line: Int, hasBanner: Bool) {
+    earlier.append(session)
+    session = PytestSession(start: line, hasBanner: hasBanner)
+  }
+
+  /// Reads a line that may tell that a test has begun or ended.
+  private mutating func read(verbose line: OutputLine, into transcript: inout Transcript) {
+    if session.hasTotals, var outer = earlier.last, outer.hasBanner, !outer.hasSummary,
+      outer.progress.endsOpenTest(with: line)
+    {
+      // The run before has not died: its test has started this one, and let it print.
+      earlier.removeLast()
+      (session, start, hasBanner) = (outer, outer.start, true)
+      transcript.resumeRun(containing: start)
+      transcript.withdraw(since: start) { _ in true }
+    } else if session.hasTotals {
+      guard PytestProgress.isStart(line) else { return }
+      beginSession(at: line.number, hasBanner: false)
+    }
+    if session.progress.read(line), hasBanner { transcript.extendRun() }
   }
 
   /// Goes on with the latest run if it seemed to end inside a test's output.
   private func resume(in transcript: inout Transcript) {
     guard !transcript.isInRun, hasCapturedOutput else { return }
     transcript.resumeRun(containing: transcript.lineAfterPreviousRun - 1)
-    transcript.withdraw(since: start) { $0.event.isTotals }
   }
 
-  private mutating func read(_ totals: TestCount, into transcript: inout Transcript) {
+  private mutating func read(totals line: OutputLine, into transcript: inout Transcript) {
     if section == .capturedOutput { resume(in: &transcript) }
-    transcript.emit(.totals(totals))
+    if !transcript.isInRun, session.hasTotals { beginSession(at: line.number, hasBanner: false) }
+    session.read(totals: line)
+    // The signs count a test twice if its teardown fails.
+    transcript.withdraw(since: max(start, transcript.lineAfterPreviousRun)) {
+      if case .counted = $0.event { true } else { false }
+    }
     transcript.emit(.exitsWithoutTests(code: Self.emptyExitCode))
     transcript.endRun()
     hasBanner = false
@@ -76,19 +116,23 @@ struct Pytest: Runner {
   /// Reads a line such as `=== FAILURES ===`, which begins a section.
   private mutating func read(rule line: OutputLine, into transcript: inout Transcript) {
     let isInTestOutput: Bool = section == .capturedOutput && transcript.isInRun
+    if line.text.has(" summary ") || line.text.has("Flaky Test Report") { session.progress.close() }
     if line.text.has(" test session starts ") {
+      if section == .progress, !session.hasTotals { session.progress.read(line) }
       if !isInTestOutput { begin(at: line.number, hasBanner: true, in: &transcript) }
     } else if line.text.has(" short test summary info ") {
       resume(in: &transcript)
       if !transcript.isInRun { begin(at: line.number, hasBanner: false, in: &transcript) }
       transcript.recogniseRun()
       transcript.withdraw(since: start) { $0.event.test != nil }
+      session.beginSummary()
       section = .summary
     } else if ["FAILURES", "ERRORS"].contains(line.words.first ?? "") {
       if !transcript.isInRun || section == .summary {
         begin(at: line.number, hasBanner: false, in: &transcript)
       }
       transcript.extendRun()
+      session.progress.close()
       (section, width, reportsPasses) = (.reports, max(width, line.text.count), false)
     } else if ["PASSES", "XFAILURES", "XPASSES"].contains(line.words.first ?? "") {
       (section, reportsPasses) = (.reports, true)
@@ -103,6 +147,7 @@ struct Pytest: Runner {
     section = .reports
     guard !reportsPasses else { return }
     titles.append((title, line.number))
+    session.note(title: title)
     if title.has("test") { transcript.emit(.reportTitle(title)) }
   }
 
@@ -128,9 +173,18 @@ struct Pytest: Runner {
         transcript.emit(.reportBegan(test), at: titles.remove(at: index).line)
       }
       transcript.emit(.failed(test, .bySign(isError ? "E" : "F")))
+      session.note(failure: test.name, isError: isError)
+    } else if let name = Self.testOfFailedSubtest(in: line.text) {
+      transcript.emit(.failed(TestID(name: name), .unknown))
+      session.note(failedSubtestOf: name)
     } else if let rest = line.text.following("PASSED "), rest.has("::") {
-      transcript.emit(.passed(TestID(name: rest.after("scenario/") ?? rest)))
-    } else if let reason = line.text.following("SKIPPED [")?.after(": ") {
+      transcript.emit(.passed(TestID(name: Self.shortened(rest))))
+      session.note(pass: Self.shortened(rest))
+    } else if let place = line.text.following("SKIPPED [")?.after("] "),
+      let reason = place.after(": ")
+    {
+      session.note(
+        skipIn: Self.shortened(place.before(":") ?? place), because: reason, at: line.number)
       transcript.emit(.skipped(nil, reason: reason))
     }
   }

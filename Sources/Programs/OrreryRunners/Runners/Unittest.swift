@@ -1,3 +1,4 @@
+import ProtocolKit
 import Text
 
 /// Reads the output of Python's `unittest`, which has no banner: progress, a report for each failure, and the totals.
@@ -17,58 +18,100 @@ struct Unittest: Runner {
   private var previous: String = ""
   /// The number in `Ran 3 tests`, until the verdict follows it.
   private var total: Int?
-  /// The passes that the output shows; skipped classes and subtests count as skips but not in the total.
+  /// The passes that the dots show; skipped classes and subtests count as skips but not in the total.
   private var passes: Int = 0
-  /// The lines that look like the title of a report, and lack the rule above it.
-  private var titlesWithoutRule: [Int] = []
-  private var hasTitleWithRule: Bool = false
+  private var progress: UnittestProgress = UnittestProgress()
+  /// The titles of the reports, and whether each has the rule above it that a real one has.
+  private var titles: [(name: String, line: Int, hasRule: Bool)] = []
+
+  static var name: String { "unittest" }
 
   static func isStarted(by command: [String]) -> Bool {
-    zip(command, command.dropFirst()).contains { $0 == "-m" && $1 == "unittest" }
+    let isUnittest: Bool = zip(command, command.dropFirst()).contains {
+      $0 == "-m" && $1 == "unittest"
+    }
+    return (isUnittest || startsDjango(command))
+      && !command.contains(where: ["-h", "--help", "--version"].contains)
   }
 
-  static func namingEveryTest(in command: [String]) -> [String] { command + ["-v"] }
+  static func namingEveryTest(in command: [String]) -> [String] {
+    // The last option counts, so this one overrides the user's `-q`.
+    command + [startsDjango(command) ? "--verbosity=2" : "-v"]
+  }
+
+  /// Whether a command has `manage.py test`, or one of its equivalents.
+  private static func startsDjango(_ command: [String]) -> Bool {
+    command.indices.dropFirst().contains { index in
+      command[index] == "test"
+        && (["manage.py", "django-admin"].contains(command[index - 1].programName)
+          || command[..<index].suffix(2) == ["-m", "django"])
+    }
+  }
 
   mutating func read(_ line: OutputLine, into transcript: inout Transcript) {
     let text: String = line.text
     defer { previous = text }
-    if let name = Self.failedTest(in: text) {
-      if previous.hasPrefix("=====") {
-        transcript.enterRun()
-        hasTitleWithRule = true
-      } else {
-        titlesWithoutRule.append(line.number)
-      }
+    let hasRule: Bool = previous.hasPrefix("=====")
+    if let name = Self.failedTest(in: text) ?? (hasRule ? Self.failedModule(in: text) : nil) {
+      if hasRule { transcript.enterRun() }
+      titles.append((name, line.number, hasRule))
       let timing: FailureTiming =
         text.hasPrefix("U") ? .unknown : .bySign(text.hasPrefix("E") ? "E" : "F")
       transcript.emit(.failed(TestID(name: name), timing))
-    } else if text.hasSuffix(" ... ok"), !text.hasPrefix("test "), let name = text.before(" ... ok")
-    {
-      passes += 1
-      if name.hasSuffix(")") { transcript.emit(.passed(TestID(name: name))) }
-    } else if let quoted = text.after(" ... skipped ") {
-      transcript.emit(.skipped(nil, reason: String(quoted.dropFirst().dropLast())))
-    } else if text.hasPrefix("-----"), previous.allSatisfy(".sx".contains) {
+    } else if text.hasPrefix("-----") || text.hasPrefix("====="), !transcript.isInRun,
+      previous.allSatisfy(".sxuFE".contains) {
       passes += previous.count { $0 == "." }
     } else if text.hasPrefix("Ran "), text.has(" test in ") || text.has(" tests in ") {
       total = line.sum(after: ["Ran"])
     } else if let total, ["OK", "FAILED", "NO TESTS RAN"].contains(text.before(" (") ?? text) {
       end(with: text, total: total, in: &transcript)
+    } else if !transcript.isInRun {
+      progress.read(line)
     }
+  }
+
+  mutating func finish(_ transcript: inout Transcript) {
+    let hasEnded: Bool = total != nil || transcript.isInRun
+    guard !hasEnded, progress.isRecognised else { return }
+    let entries: [Transcript.Entry] = progress.eventsUntilDeath
+    for entry in entries { transcript.emit(entry.event, at: entry.line) }
+    let count: TestCount = TestCount(of: entries.compactMap(\.event.status))
+    if let last = entries.last { transcript.emit(.totals(count), at: last.line) }
   }
 
   /// Ends the run at its verdict, such as `FAILED (failures=1, skipped=2)`.
   private mutating func end(with verdict: String, total: Int, in transcript: inout Transcript) {
-    if let first = titlesWithoutRule.first, hasTitleWithRule || verdict.hasPrefix("OK") {
-      transcript.withdraw(since: first) { titlesWithoutRule.contains($0.line) }
+    let printed: [Int] = titles.filter { !$0.hasRule }.map(\.line)
+    if let first = printed.first, printed.count < titles.count || verdict.hasPrefix("OK") {
+      transcript.withdraw(since: first) { printed.contains($0.line) }
+      titles.removeAll { !$0.hasRule }
     }
-    let skipped: Int = OutputLine(verdict.replacing("expected failures", with: "skipped"))
-      .sum(after: ["skipped"])
-    transcript.emit(
-      .totals(TestCount(ran: max(total - skipped, min(total, passes)), skipped: skipped)))
+    let numbers: OutputLine = OutputLine(verdict.replacing("expected failures", with: "skipped"))
+    let reported: [TestResult] = titles.map { TestResult($0.name, status: .failed) }.combinedByName
+    // Each failed subtest has a report, and before Python 3.11 an unexpected success has none.
+    let unreported: Int = max(
+      0, numbers.sum(after: ["failures", "errors", "successes"]) - titles.count)
+    let entries: [Transcript.Entry] = progress.events(besides: reported.map(\.name))
+    for entry in entries { transcript.emit(entry.event, at: entry.line) }
+    let failed: Int = reported.count + unreported
+    var (passed, skipped): (Int, Int) = (
+      entries.count { $0.event.status == .passed }, entries.count { $0.event.status == .skipped }
+    )
+    if progress.testCount < total || entries.isEmpty {
+      skipped = numbers.sum(after: ["skipped"])
+      let others: Int = total - failed + reported.count { UnittestProgress.isFixture($0.name) }
+      passed = max(0, others - skipped, min(others, passes + passed))
+    }
+    transcript.emit(.totals(TestCount(ran: passed + failed, skipped: skipped, failed: failed)))
     transcript.emit(.exitsWithoutTests(code: Self.emptyExitCode))
     transcript.endRun()
     self = Unittest()
+  }
+
+  /// The name in a title whose brackets hold only a module, as for `setUpModule` or a doctest; else nil.
+  private static func failedModule(in text: String) -> String? {
+    (text.following("FAIL: ") ?? text.following("ERROR: ")).flatMap(
+      UnittestProgress.name(startingLine:))
   }
 
   static func failedTest(in text: String) -> String? {

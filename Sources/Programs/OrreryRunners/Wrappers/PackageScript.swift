@@ -53,16 +53,18 @@ struct PackageScript {
 
   /// The words that `named` has beyond a command; none if they would mean something else at its end.
   private static func appendable(of named: [String], to command: [String]) -> [String] {
-    if named.starts(with: command) { return Array(named.dropFirst(command.count)) }
-    let start: Int = zip(named, command).prefix { $0 == $1 }.count
-    let following: ArraySlice<String> = command[start...]
-    guard named.count > command.count, named.suffix(following.count) == following else { return [] }
+    var (added, unmatched): ([String], ArraySlice<String>) = ([], command[...])
+    for word in named {
+      if word == unmatched.first { unmatched.removeFirst() } else { added.append(word) }
+    }
+    guard unmatched.isEmpty else { return [] }
+    let following: ArraySlice<String> = command[zip(named, command).prefix { $0 == $1 }.count...]
     // Node's own options end at its first file.
     let isNode: Bool = ["node", "nodejs", "tsx"].contains(command[0].programName)
     let endsOptions: Bool = following.contains {
       ["--", "-args"].contains($0) || isNode && !$0.hasPrefix("-")
     }
-    return endsOptions ? [] : Array(named[start...].dropLast(following.count))
+    return endsOptions ? [] : added
   }
 
   /// The words of a script's last command; nil if it has a pipe, a redirection or other syntax of the shell.

@@ -71,6 +71,10 @@ struct SuiteDoubt {
 
   /// Why a known runner's success is no evidence; nil if it has reported tests, or if the program is no such runner.
   private var silence: String? {
+    if !outcome.isCounted, outcome.log.hasSilentPackage, node.program.hasRunnerVariables {
+      return "\(node.id) started go test, which reported no test; check that TestMain calls m.Run, "
+        + "and add -v and -count=1 where a script sets GOFLAGS"
+    }
     guard !outcome.isCounted, !outcome.log.hasUncountedTests,
       let runner = outcome.log.runner ?? RunnerCommands.runner(of: node.command)
     else { return nil }

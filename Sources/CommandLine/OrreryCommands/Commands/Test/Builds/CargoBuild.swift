@@ -55,11 +55,18 @@ enum CargoBuild {
     } adjusting: { (launch: inout RecordedTests.Launch) in
       // Tests find the package's other programs beside their own.
       launch.staysInPlace = true
+      launch.suite = suite(of: launch)
       launch.variables.removeAll { names.contains($0.variableName) }
       launch.arguments.removeAll { $0 == "--quiet" || $0 == "-q" }
       // The default is one for each processor, of which a node has one.
       let threads: String = "RUST_TEST_THREADS"
       if environment.value(of: threads) == nil { launch.variables.insert(threads + "=8", at: 0) }
     }
+  }
+
+  /// The name of a program's target after the folder of its package, without the hash that Cargo appends.
+  private static func suite(of launch: RecordedTests.Launch) -> String {
+    let name: String = RecordedTests.name(of: launch)
+    return String(name[..<(name.lastIndex(of: "-") ?? name.endIndex)])
   }
 }

@@ -1,5 +1,6 @@
 import Terminal
 import OrreryLinux
+import OrreryPlatform
 import OrreryRunners
 
 /// `go test`, which builds natively and hands each package's test program to `-exec`.
@@ -48,9 +49,26 @@ enum GoBuild {
       }
     } adjusting: { (launch: inout RecordedTests.Launch) in
       launch.variables = []
+      launch.suite = importPath(of: launch.folder) ?? RecordedTests.name(of: launch)
       launch.arguments =
         defaults + launch.arguments.filter { !$0.hasPrefix("-test.v=") && !isTemporary($0) }
     }
+  }
+
+  /// The name by which `go test` reports the package in a folder; nil if no `go.mod` lies in or above the folder.
+  private static func importPath(of folder: String) -> String? {
+    let parts: [Substring] = folder.split(separator: "/")
+    for depth in (0...parts.count).reversed() {
+      let path: String = "/" + (parts[..<depth] + ["go.mod"]).joined(separator: "/")
+      guard let bytes = FileManager.default.contents(atPath: path) else { continue }
+      let lines: [[Substring]] = String(decoding: bytes, as: UTF8.self).split(
+        whereSeparator: \.isNewline
+      )
+      .map { $0.split(whereSeparator: " \t\"".contains) }
+      return lines.first { $0.count > 1 && $0[0] == "module" }
+        .map { ([$0[1]] + parts[depth...]).joined(separator: "/") }
+    }
+    return nil
   }
 
   private static func isOption(_ word: String, _ name: String) -> Bool {

@@ -14,7 +14,16 @@ enum RecordedTests {
     var variables: [String]
     /// Whether it runs where the tool has put it, and not as a copy.
     var staysInPlace: Bool = false
+    /// The package or target whose tests the program holds, by a name that stays the same after a rebuild.
+    var suite: String = ""
     fileprivate let copy: String
+  }
+
+  /// The shell commands that start one test program, with the names under which the script reports it.
+  private struct Step {
+    let name: String
+    let suite: String
+    let text: String
   }
 
   private static let recorder: String = #"""
@@ -27,14 +36,12 @@ enum RecordedTests {
     env -0 >"$record/variables"
 
     """#
-  /// A program that crashes may name no test, and the log goes on with the next; so it is a failed test, in TAP.
-  ///
-  /// The codes 1 and 101 are how Go and Rust end after failed tests.
-  private static let notes: String = #"""
-    top=$PWD code=0 failed=
-    note() {
-      code=$1 failed="$failed $2"
-      case $1 in 1 | 101) ;; *) echo "\#(ProgramScript.crashLine(of: "$2", code: "$1"))" ;; esac
+  /// Defines `ended CODE NAME`, which reports a program's end on a line of its own, and keeps the last failure's code.
+  private static let preamble: String = #"""
+    top=$PWD code=0
+    ended() {
+      test "$1" = 0 || code=$1
+      printf '\n%s\n' "\#(ProgramScript.endLine(of: "$2", code: "$1"))"
     }
     """#
   private static let ofShell: [String] = ["_", "PWD", "OLDPWD", "SHLVL", "PATH"]
@@ -50,12 +57,13 @@ enum RecordedTests {
     try OutputFile.write(recorder, to: folder.scratch + "/record")
     chmod(folder.scratch + "/record", 0o755)
     try build(folder.scratch + "/record")
-    var steps: [(name: String, text: String)] = []
+    var steps: [Step] = []
     var texts: [String] = []
     for var launch in launches(in: folder.scratch, with: environment) {
       adjust(&launch)
       texts += launch.arguments + launch.variables
-      steps.append((name(of: launch), try step(launch, number: steps.count + 1, in: folder)))
+      let text: String = try step(launch, number: steps.count + 1, in: folder)
+      steps.append(Step(name: name(of: launch), suite: launch.suite, text: text))
     }
     guard !steps.isEmpty else {
       throw CommandFailure(
@@ -63,20 +71,25 @@ enum RecordedTests {
           + "  check the packages and options in the command\n", code: .inconclusive)
     }
     let (head, secrets): (String, [String]) = CommandSecrets.current.parameters(for: texts)
-    try OutputFile.write(head + script(of: steps), to: folder.draft + "/run")
+    try OutputFile.write(head + script(of: steps, builtBy: runner), to: folder.draft + "/run")
     try folder.publish()
     return ["sh", folder.path + "/run"] + secrets
   }
 
-  private static func script(of steps: [(name: String, text: String)]) -> String {
+  private static func script(of steps: [Step], builtBy tool: String) -> String {
+    let header = { (step: Step) -> String in
+      "printf '%s\\n' " + NativeBuild.quoted(ProgramScript.header(of: step.suite, builtBy: tool))
+    }
     // Without a shell around it, a single program's signal is seen as one.
-    guard steps.count > 1 else { return "top=$PWD\n\(steps[0].text)\n" }
-    let lines: [String] = steps.map { "(\($0.text)) || note $? \(NativeBuild.quoted($0.name))" }
-    return ([notes] + lines + [#"test "$code" = 0 || echo "FAIL$failed""#, #"exit "$code""#, ""])
-      .joined(separator: "\n")
+    guard steps.count > 1 else { return "top=$PWD\n\(header(steps[0]))\n\(steps[0].text)\n" }
+    let lines: [String] = steps.flatMap {
+      [header($0), "(\($0.text))", "ended $? \(NativeBuild.quoted($0.name))"]
+    }
+    return ([preamble] + lines + [#"exit "$code""#, ""]).joined(separator: "\n")
   }
 
-  private static func name(of launch: Launch) -> String {
+  /// The program's file name after its folder, which is relative to the current one if it lies in that.
+  static func name(of launch: Launch) -> String {
     let top: String = FileManager.default.currentDirectoryPath
     let file: Substring = launch.program.split(separator: "/").last ?? ""
     return String("\(launch.folder)/\(file)".trimmingPrefix(top + "/"))

@@ -1,0 +1,16 @@
+/// The outcomes of a test program that stands in for its tests, because its output blames or names none of them.
+enum WholeProgram {
+  /// The events of a program that has failed.
+  static func failure(as test: TestID, because reason: FailureReason? = nil) -> [TestEvent] {
+    [.failed(test, .sincePreviousResult), .totals(TestCount(ran: 1, failed: 1))]
+      + (reason.map { [.explained(test, $0)] } ?? [])
+  }
+
+  /// The events of a program that has succeeded without a word about its tests, which is no evidence of a pass.
+  static func silence(as test: TestID) -> [TestEvent] {
+    [
+      .skipped(test, reason: "the test program exited with code 0 and reported no test"),
+      .totals(TestCount(skipped: 1)),
+    ]
+  }
+}
