@@ -90,9 +90,11 @@ package struct TestAssertion {
   }
 
   /// Creates the assertion for a reason that a runner's reader has found by itself.
-  init(_ reason: FailureReason, hiding secrets: Secrets) {
+  ///
+  /// A reason that does not enter the signature leaves that to `reported`, which was found by its heading.
+  init(_ reason: FailureReason, beside reported: TestAssertion?, hiding secrets: Secrets) {
     self.init(message: reason.message, in: [""] + reason.frames, hiding: secrets)
-    if !reason.isSigned { error = nil }
+    if !reason.isSigned { error = reported?.error }
   }
 
   private init?(_ section: [String], hiding secrets: Secrets) {

@@ -185,8 +185,7 @@ package struct TestResults {
   private func assertion(of id: TestID, reported: TestAssertion?) -> TestAssertion? {
     for reading in readings {
       guard case .explained(id, let reason) = reading.event else { continue }
-      let given: TestAssertion = TestAssertion(reason, hiding: log.secrets)
-      return reason.isSigned ? given : reported ?? given
+      return TestAssertion(reason, beside: reported, hiding: log.secrets)
     }
     return reported
   }

@@ -59,7 +59,8 @@ struct Unittest: Runner {
         text.hasPrefix("U") ? .unknown : .bySign(text.hasPrefix("E") ? "E" : "F")
       transcript.emit(.failed(TestID(name: name), timing))
     } else if text.hasPrefix("-----") || text.hasPrefix("====="), !transcript.isInRun,
-      previous.allSatisfy(".sxuFE".contains) {
+      previous.allSatisfy(".sxuFE".contains)
+    {
       passes += previous.count { $0 == "." }
     } else if text.hasPrefix("Ran "), text.has(" test in ") || text.has(" tests in ") {
       total = line.sum(after: ["Ran"])
