@@ -129,7 +129,7 @@ struct RunnerTests {
     ("1..2¶not ok 1 - a¶not ok 2 - a", ["a (1)", "a (2)"]),
     ("1..2¶not ok 1 - a¶not ok 1 - b", ["a", "b"]),
     ("# Subtest: A¶  ok 1 - a¶ok 1 - A¶# Subtest: B¶  not ok 1 - a¶ok 2 - B¶1..2", ["a (B)"]),
-    ("▶ A¶  ✔ a (1ms)¶✔ A (1ms)¶▶ B¶  ✖ a (1ms)¶✖ B (1ms)", ["B", "a (B)"]),
+    ("▶ A¶  ✔ a (1ms)¶✔ A (1ms)¶▶ B¶  ✖ a (1ms)¶✖ B (1ms)", ["a (B)"]),
     (
       "--- FAIL: TestA (0.00s)¶FAIL¶FAIL\tx\t1s¶--- FAIL: TestA (0.00s)¶FAIL¶FAIL\ty\t1s",
       ["TestA (x)", "TestA (y)"]

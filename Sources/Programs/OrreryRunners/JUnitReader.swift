@@ -53,6 +53,8 @@ package struct JUnitReader {
         let earlier = open?.status
       {
         let body: ArraySlice<UInt8> = isEmpty ? [] : take(through: "</\(name)") ?? []
+        // PHPUnit 9 writes an error for a test that has passed and is merely risky.
+        if value("type").hasPrefix("PHPUnit\\Framework\\Risky") { continue }
         guard earlier == .passed || earlier.combined(with: status) != earlier else { continue }
         open?.status = status
         open?.message = value("message").isEmpty ? firstLine(of: body) : value("message")

@@ -12,6 +12,10 @@ struct TestNames {
     let id: TestID
     let suite: String?
     let runner: Int
+    /// Its number among the tests with the same name and suite, counted from 1.
+    var occurrence: Int = 1
+    /// Whether another test has the same name and suite.
+    var hasTwin: Bool = false
   }
 
   /// The tests that have each name, in the order of their scopes.
@@ -32,6 +36,29 @@ struct TestNames {
     where namesakes[mention.name]?.last?.id != mention.known.id {
       namesakes[mention.name, default: []].append(mention.known)
     }
+    for (name, all) in namesakes where all.count > 1 { namesakes[name] = Self.numbered(all) }
+  }
+
+  /// Numbers the tests of one name within each of their suites.
+  private static func numbered(_ namesakes: [Known]) -> [Known] {
+    var all: [Known] = namesakes
+    let bySuite: [Int] = all.indices.sorted { all[$0].suite ?? "" < all[$1].suite ?? "" }
+    for (earlier, index) in zip(bySuite, bySuite.dropFirst())
+    where all[earlier].suite == all[index].suite {
+      all[index].occurrence = all[earlier].occurrence + 1
+      (all[earlier].hasTwin, all[index].hasTwin) = (true, true)
+    }
+    return all
+  }
+
+  /// Finds a test among those of its name, which are sorted; a loop may give thousands of tests one name.
+  private static func find(_ id: TestID, among all: [Known]) -> Known? {
+    var (low, high): (Int, Int) = (0, all.count)
+    while low < high {
+      let middle: Int = (low + high) / 2
+      if all[middle].id < id { low = middle + 1 } else { high = middle }
+    }
+    return all[low...].first.flatMap { $0.id == id ? $0 : nil }
   }
 
   /// The test that the line with that number is about; nil if its runner has not said.
@@ -48,12 +75,12 @@ struct TestNames {
     let name: String = id.name.clipped(to: Self.longestName)
     var test: FailedTest = FailedTest(secrets.masking(name))
     let all: [Known] = namesakes[name] ?? []
-    guard let index = all.firstIndex(where: { $0.id == id }) else { return test }
-    let suite: String? = all[index].suite
+    guard let known = Self.find(id, among: all) else { return test }
+    let suite: String? = known.suite
     test.suite = suite.map { secrets.masking($0.clipped(to: Self.longestName)) }
-    test.occurrence = all[...index].count { $0.suite == suite }
+    test.occurrence = known.occurrence
     guard all.count > 1 else { return test }
-    let needsNumber: Bool = suite == nil || all.count { $0.suite == suite } > 1
+    let needsNumber: Bool = suite == nil || known.hasTwin
     test.qualifier = [test.suite, needsNumber ? String(test.occurrence) : nil].compactMap(\.self)
       .joined(separator: ", ")
     return test

@@ -1,197 +1,145 @@
-import Determinism
+import ProtocolKit
 import Text
 
 /// Reads the Test Anything Protocol, which Perl, Bats, `node --test` and many scripts print.
 ///
-/// Each `ok` or `not ok` line is a test of its own, even if its description repeats. Comments and blocks of YAML are
-/// diagnostics. The protocol lets tests print any other line, also after the last result.
+/// It finds where each producer's output begins and ends, and leaves the results to `TAPStream`. A producer that
+/// stops short of its plan has failed, whatever its exit code.
 struct TAP: Runner {
-  /// A line that looks like a result.
-  private struct Result {
-    let line: Int
-    let isSkipped: Bool
-    let isNested: Bool
-    /// Whether it lacks what a real result has: the next number, or a subtest's header or plan.
-    var isStray: Bool
-  }
+  /// The words by which a producer gives up, and the name of the failed test that stands for it.
+  private static let bailOut: String = "Bail out!"
 
-  /// The output of one producer of TAP.
-  private struct Stream {
-    let start: Int
-    /// The indentation of its top-level lines.
-    let margin: Int
-    var results: [Result] = []
-    var topLevelCount: Int = 0
-    /// The number of top-level tests that it promises.
-    var plan: Int?
-    var hasNestedPlan: Bool = false
-    /// The number of top-level results whose numbers count up from 1.
-    var numbered: Int = 0
-    /// Whether `node --test` has printed its own totals, which leave out the lines of suites.
-    var hasNodeTotals: Bool = false
-  }
+  private var stream: TAPStream?
+  /// Whether the stream began with `TAP version`, and so has to print a plan.
+  private var hasVersion: Bool = false
+  /// Whether `node --test` has printed its totals, which it does at its normal end.
+  private var hasNodeTotals: Bool = false
 
-  private var stream: Stream?
-  /// The headers of the subtests that have no result yet, outermost first.
-  private var parents: [(name: String, indentation: Int)] = []
-  /// The indentation of the block of YAML that is being read; nil outside one.
-  private var yamlIndentation: Int?
-  private var followsResult: Bool = false
-  private var nodeTotals: NodeTest.Totals = NodeTest.Totals()
+  static func isStarted(by command: [String]) -> Bool {
+    command[0].programName == "bats"
+      && !command.hasOption(["-h", "--help", "-v", "--version", "-c", "--count"])
+      && !command.hasOption(["-F", "--formatter", "-p", "--pretty"])
+  }
 
   mutating func read(_ line: OutputLine, into transcript: inout Transcript) {
+    if stream?.readYAML(line) == true { return }
     let text: String = line.text
-    if let indentation = yamlIndentation, line.indentation >= indentation {
-      if text == "...", line.indentation == indentation { yamlIndentation = nil }
-      return
-    }
-    yamlIndentation =
-      text == "---" && followsResult && line.indentation > 0 ? line.indentation : nil
-    followsResult = false
-    let isNested: Bool = line.indentation > stream?.margin ?? (parents.isEmpty ? .max : 0)
-    if text.hasPrefix("TAP version "), !isNested {
+    let isNested: Bool = line.indentation > stream?.margin ?? .max
+    if let result = TAPLine(text) {
+      guard ProgramScript.failedTest(in: text) == nil else { return }
+      enterStream(at: line, in: &transcript)
+      stream?.add(result, in: line)
+      if result.isFailure { transcript.noteFailure(.sincePreviousResult) }
+      if transcript.isInRun { transcript.extendRun() }
+      endIfComplete(in: &transcript)
+    } else if text.following("TAP version ") != nil, !isNested {
       begin(at: line, hasBanner: true, in: &transcript)
-    } else if let plan = text.following("1..").flatMap({ Int($0.before(" #") ?? $0) }) {
-      read(plan: plan, in: line, isNested: isNested, into: &transcript)
-    } else if let name = text.following("# Subtest: ") {
-      parents = parents.filter { $0.indentation < line.indentation } + [(name, line.indentation)]
-    } else if let rest = text.following("# ") {
-      read(comment: rest, into: &transcript)
-    } else if Self.rest(ofResult: text) != nil, ProgramScript.failedTest(in: text) == nil {
-      read(result: line, into: &transcript)
+      hasVersion = true
+    } else if TAPLine.plan(in: text) != nil, !isNested {
+      read(plan: line, into: &transcript)
+    } else if let reason = text.following(Self.bailOut) {
+      giveUp(reason.trimmed, at: line, in: &transcript)
+    } else if text.following("# duration_ms ") != nil {
+      readEndOfNode(into: &transcript)
+    } else {
+      if text.following("# Subtest: ") != nil { enterStream(at: line, in: &transcript) }
+      stream?.read(line)
     }
   }
 
-  /// Withdraws the results of the current stream that its tests have printed, and counts the others.
   mutating func finish(_ transcript: inout Transcript) {
-    guard let stream = stream.take(), stream.plan != nil || stream.hasNestedPlan else { return }
-    // Only a complete sequence of numbers shows that the other top-level lines are no results.
-    let isComplete: Bool = stream.numbered > 0 && stream.numbered == stream.plan
-    let isPrinted = { (result: Result) -> Bool in result.isStray && (result.isNested || isComplete)
+    guard let stream else { return }
+    settle(stream, in: &transcript)
+    let isCutShort: Bool = stream.plan.map { stream.topLevelCount < $0 } ?? hasVersion
+    if isCutShort, !hasNodeTotals, !stream.isEmpty {
+      let test: TestID = .unnamed(at: stream.start)
+      let plan: String = stream.plan.map { "a plan of \($0)" } ?? "no plan"
+      let message: String = "the TAP output has \(stream.topLevelCount) results and \(plan)"
+      transcript.emit(.unfinished(test), at: stream.lastLine)
+      transcript.emit(
+        .explained(test, FailureReason(message: message, isSigned: false)), at: stream.lastLine)
     }
-    let printed: [Int] = stream.results.filter(isPrinted).map(\.line)
-    if !printed.isEmpty { transcript.withdraw(since: stream.start) { printed.contains($0.line) } }
-    guard !stream.hasNodeTotals else { return }
-    let real: [Result] = stream.results.filter { !isPrinted($0) }
-    let count: TestCount = TestCount(total: real.count, skipped: real.count(where: \.isSkipped))
-    transcript.emit(.totals(count), at: stream.results.last?.line ?? stream.start)
+    self = TAP()
+  }
+
+  /// Records the results of a stream that has ended.
+  private func settle(_ stream: TAPStream, in transcript: inout Transcript) {
+    let tree: ResultTree = stream.realResults
+    let count: TestCount = tree.emit(into: &transcript)
+    if stream.hasAnyPlan || hasNodeTotals {
+      transcript.emit(.totals(count), at: stream.lastLine)
+    } else if !hasVersion, count.failed > 0, stream.numbered > 0 || tree.results.first?.line == 1 {
+      // Nothing shows where such a producer ends, so only its results are kept from a later runner without a banner.
+      for result in tree.results { transcript.claim(result.line...result.line) }
+    }
   }
 
   private mutating func begin(at line: OutputLine, hasBanner: Bool, in transcript: inout Transcript)
   {
     finish(&transcript)
     transcript.beginRun(hasBanner: hasBanner)
-    stream = Stream(start: line.number, margin: hasBanner ? line.indentation : 0)
+    stream = TAPStream(start: line.number, margin: hasBanner ? line.indentation : 0)
   }
 
-  private mutating func read(
-    plan: Int, in line: OutputLine, isNested: Bool, into transcript: inout Transcript
-  ) {
-    if isNested {
-      if stream == nil { begin(at: line, hasBanner: false, in: &transcript) }
-      stream?.hasNestedPlan = true
-      // The plan vouches for the nested results since the last top-level one.
-      let results: [Result] = stream?.results ?? []
-      for index in results.indices.reversed().prefix(while: { results[$0].isNested }) {
-        stream?.results[index].isStray = false
-      }
-      return
-    }
+  /// Begins a stream without a banner, unless the line can belong to the current one.
+  private mutating func enterStream(at line: OutputLine, in transcript: inout Transcript) {
+    let isOver: Bool =
+      stream.map { ($0.numbered == $0.plan || hasNodeTotals) && line.indentation <= $0.margin }
+      ?? true
+    if isOver { begin(at: line, hasBanner: false, in: &transcript) }
+  }
+
+  private mutating func read(plan line: OutputLine, into transcript: inout Transcript) {
     if stream == nil || stream?.plan != nil { begin(at: line, hasBanner: true, in: &transcript) }
-    stream?.plan = plan
+    stream?.read(line)
     transcript.recogniseRun()
-    if let reason = Self.skipReason(in: line.text) {
+    if let reason = TAPLine.splitAtDirective(line.text).reason {
       transcript.emit(.skipped(nil, reason: reason))
     }
     endIfComplete(in: &transcript)
   }
 
   private func endIfComplete(in transcript: inout Transcript) {
-    guard let stream, let plan = stream.plan, stream.topLevelCount >= plan else { return }
+    guard let plan = stream?.plan, stream?.topLevelCount ?? 0 >= plan else { return }
     if transcript.isInRun { transcript.endRun(coveringLaterLines: true) }
     transcript.extendRun()
   }
 
-  private mutating func read(comment: String, into transcript: inout Transcript) {
-    guard let totals = nodeTotals.read(comment) else { return }
-    stream?.hasNodeTotals = true
-    transcript.emit(.totals(totals))
-    guard let start = stream?.start, !transcript.isInRun else { return }
+  /// Ends the stream at `Bail out!`, which is a failure unless it only confirms the one before it.
+  private mutating func giveUp(
+    _ reason: String, at line: OutputLine, in transcript: inout Transcript
+  ) {
+    let confirmsFailure: Bool = reason.isEmpty && stream?.endsWithFailure == true
+    let isRecognised: Bool = transcript.isInRecognisedRun
+    if let stream { settle(stream, in: &transcript) }
+    self = TAP()
+    if isRecognised { transcript.endRun(coveringLaterLines: true) }
+    if !isRecognised { transcript.claim(line.number...line.number) }
+    guard !confirmsFailure else { return }
+    let test: TestID = TestID(name: Self.bailOut, scope: line.number)
+    transcript.emit(.failed(test, .sincePreviousResult))
+    if !reason.isEmpty { transcript.emit(.explained(test, FailureReason(message: reason))) }
+    transcript.emit(.totals(TestCount(of: [.failed])))
+  }
+
+  private mutating func readEndOfNode(into transcript: inout Transcript) {
+    guard let start = stream?.start else { return }
+    hasNodeTotals = true
+    guard !transcript.isInRun else { return }
     // Node.js may print its banner only after the first test has run.
     let previousEnd: Int = transcript.runs.dropLast().last?.last ?? 0
     transcript.withdraw(since: previousEnd + 1) { $0.line < start }
     transcript.coverEarlierLines()
   }
 
-  private mutating func read(result line: OutputLine, into transcript: inout Transcript) {
-    let isOver: Bool =
-      stream.map { $0.numbered == $0.plan && line.indentation <= $0.margin } ?? true
-    if isOver { begin(at: line, hasBanner: false, in: &transcript) }
-    guard var current = stream.take() else { return }
-    let rest: String = Self.rest(ofResult: line.text) ?? ""
-    let number: Int? = Int(rest.trimmed.prefix(while: \.isNumber))
-    let isNested: Bool = line.indentation > current.margin
-    let isStray: Bool =
-      isNested
-      ? parents.isEmpty && !current.hasNestedPlan : number.map { $0 > current.numbered + 1 } ?? true
-    let reason: String? = Self.skipReason(in: line.text)
-    current.results.append(
-      Result(line: line.number, isSkipped: reason != nil, isNested: isNested, isStray: isStray))
-    if !isNested { current.topLevelCount += 1 }
-    if !isNested, number == current.numbered + 1 { current.numbered += 1 }
-    stream = current
-    parents.removeAll { $0.indentation >= line.indentation }
-    followsResult = true
-    if !parents.isEmpty {
-      transcript.suiteNames[line.number] = parents.map(\.name).joined(separator: " > ")
-    }
-    transcript.emit(Self.event(of: line, description: rest, skipReason: reason))
-    endIfComplete(in: &transcript)
-  }
-
-  private static func event(of line: OutputLine, description: String, skipReason: String?)
-    -> TestEvent
-  {
-    if let name = failedTest(in: line.text) {
-      return .failed(TestID(name: name.trimmed, scope: line.number), .sincePreviousResult)
-    }
-    let name: String = String(description.drop { $0.isNumber || $0 == " " || $0 == "-" })
-    let test: TestID = TestID(name: (name.before(" # ") ?? name).trimmed, scope: line.number)
-    if skipReason != nil { return .skipped(test, reason: skipReason) }
-    let isNamedPass: Bool =
-      line.text.hasPrefix("ok ") && description.dropFirst().first?.isNumber == true
-      && !name.isEmpty && !description.has(" # ")
-    return isNamedPass ? .passed(test) : .began(test)
-  }
-
-  /// The text after `ok` or `not ok`; nil if the line is no result.
-  private static func rest(ofResult text: String) -> String? {
-    (text.following("not ok") ?? text.following("ok")).flatMap {
-      // Go's line for a package that has passed begins with `ok` too.
-      ($0.isEmpty || $0.hasPrefix(" ")) && !$0.hasPrefix("  \t") ? $0 : nil
-    }
-  }
-
-  /// The reason after a directive to skip a test or to expect its failure; nil without such a directive.
-  private static func skipReason(in text: String) -> String? {
-    guard let directive = text.after(" # "),
-      ["skip", "todo"].contains(where: directive.lowercased().hasPrefix)
-    else { return nil }
-    return directive.after(" ") ?? ""
-  }
-
   static func failedTest(in text: String) -> String? {
-    guard text.hasPrefix("not ok"), let rest = rest(ofResult: text),
-      !["# todo", "# skip"].contains(where: rest.lowercased().has)
-    else { return nil }
-    let name: String = String(rest.drop { $0.isNumber || $0 == " " || $0 == "-" })
-    return name.isEmpty ? rest : name.before(" # ") ?? name
+    text.following("not ok").flatMap { _ in TAPLine(text) }.flatMap { $0.isFailure ? $0.name : nil }
   }
 
   /// Whether a line begins with `not ok`, even without the space that a result needs.
   static func isHeading(_ line: String) -> Bool {
     let text: String = line.trimmed
-    return text.hasPrefix("not ok") && rest(ofResult: text) == nil
+    return text.hasPrefix("not ok") && TAPLine(text) == nil
   }
 
   static func timingHints(in line: OutputLine) -> [TimingHint] {

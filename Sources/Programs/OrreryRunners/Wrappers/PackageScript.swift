@@ -48,6 +48,9 @@ struct PackageScript {
     // A script that runs itself must not be followed for ever.
     let named: [String] = command.innerNamingEveryTest { $0 == name ? nil : scripts($0) }
     let added: [String] = Self.appendable(of: named, to: command.inner)
+    // A listener's path is relative to the folder in which the script starts.
+    let leavesFolder: Bool = scripts(name)?.split(whereSeparator: " ;&(".contains).contains("cd") == true
+    if leavesFolder, Listener.isLoaded(by: added) { return words }
     return added.isEmpty ? words : words + (needsSeparator ? ["--"] : []) + added
   }
 

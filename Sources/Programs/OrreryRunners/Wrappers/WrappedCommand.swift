@@ -32,6 +32,15 @@ package struct WrappedCommand: Equatable, Sendable {
   ///
   /// `scripts` returns the text of a script in `package.json`, given its name.
   package func innerNamingEveryTest(scripts: (String) -> String?) -> [String] {
+    let named: [String] = innerNamingEveryTestInAnyFolder(scripts: scripts)
+    let leavesFolder: Bool = wrappers.contains {
+      $0.words.hasOption(["-C", "--dir", "--directory", "-w", "--workspace", "-F", "--filter"])
+    }
+    // A listener's path is relative to the folder in which the command starts.
+    return leavesFolder && Listener.isLoaded(by: named) ? inner : named
+  }
+
+  private func innerNamingEveryTestInAnyFolder(scripts: (String) -> String?) -> [String] {
     if let script = PackageScript(inner) { return script.namingEveryTest(scripts: scripts) }
     if ["make", "gmake"].contains(inner.first?.programName) { return innerOfMake }
     let named: [String] = RunnerCommands.namingEveryTest(in: inner)

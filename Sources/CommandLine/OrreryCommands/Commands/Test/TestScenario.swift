@@ -71,6 +71,9 @@ struct TestScenario {
     let path: String =
       "\(Self.folder)/\(name)-\(Digest(of: Array(text.utf8)).description.prefix(8)).json5"
     try OutputFile.write(text, to: path)
+    for listener in Listener.mentioned(in: text) {
+      try OutputFile.write(listener.text, to: listener.path)
+    }
     return path
   }
 }

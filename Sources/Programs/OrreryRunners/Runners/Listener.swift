@@ -1,0 +1,134 @@
+import Text
+
+/// A file that a runner loads, and that prints a line whenever a test begins or ends.
+///
+/// Mocha and RSpec need one, since their reporters show neither a test's start nor a retry, and RSpec's show no
+/// passed test apart from what tests print. It leaves the user's own reporters as they are.
+package struct Listener: Sendable {
+  /// What precedes the fields of each line, which are separated by tabs.
+  ///
+  /// They are the event, the test's number in the run, its suite, its name, a place in the source and a message.
+  static let mark: String = "[orrery] "
+
+  /// Where the file must be, relative to the folder in which the command starts.
+  package let path: String
+  package let text: String
+
+  /// The listeners whose paths occur in a text, such as a command.
+  package static func mentioned(in text: String) -> [Listener] {
+    [mocha, rspec].filter { text.has($0.path) }
+  }
+
+  /// Whether the words of a command name a listener.
+  static func isLoaded(by words: [String]) -> Bool {
+    words.contains { !mentioned(in: $0).isEmpty }
+  }
+
+  /// Returns a command that loads this listener; after `--` no option can be added.
+  func added(to command: [String]) -> [String] {
+    command.contains("--") ? command : command + ["--require=./" + path]
+  }
+
+  /// Mocha's workers load it too, and pass their events on to the main process, which alone prints them.
+  static let mocha: Listener = Listener(
+    path: ".orrery/test/listener.cjs",
+    text: #"""
+      // Tells Orrery when each test of Mocha begins and ends.
+      const file = Object.keys(require.cache).find((path) => /mocha.lib.runner\.c?js$/.test(path));
+      const isWorker = /nodejs.worker\.c?js$/.test(process.argv[1]);
+      const Runner = file && !isWorker && require.cache[file].exports;
+      const write = process.stdout.write.bind(process.stdout);
+      const clean = (field) => String(field).split("\n")[0].replace(/\t/g, " ");
+      const say = (...fields) => write("\#(mark)" + fields.map(clean).join("\t") + "\n");
+      const words = { test: "began", pass: "passed", fail: "failed", retry: "retried", pending: "skipped" };
+      let main, title, isOpen, number = 0;
+
+      function report(event, test, error) {
+        const name = typeof test.fullTitle === "function" ? test.fullTitle() : test.title;
+        // A test can still fail after it has passed, by calling done() again.
+        if (name !== title || !(isOpen || event === "fail")) number += 1;
+        [title, isOpen] = [name, event === "test" || event === "retry"];
+        if (!error) return say(words[event], number, "", name);
+        const frame = String(error.stack).split("\n").find((line) => /^\s+at /.test(line));
+        say(words[event], number, "", name, frame || "", `${error.name || "Error"}: ${error.message}`);
+      }
+
+      if (typeof Runner === "function") {
+        const emit = Runner.prototype.emit;
+        Runner.prototype.emit = function (event, test, error) {
+          if (event === "start" && !main) {
+            main = this;
+            say("started", 0);
+          }
+          if (this === main && words[event] && test) report(event, test, error);
+          const result = emit.apply(this, arguments);
+          if (this === main && event === "end") say("ended", 0);
+          return result;
+        };
+      }
+
+      """#)
+
+  /// Examples are numbered in the order of their definitions, which a random order of running does not change.
+  static let rspec: Listener = Listener(
+    path: ".orrery/test/listener.rb",
+    text: #"""
+      # Tells Orrery when each example of RSpec begins and ends.
+      listener = Class.new do
+        def start
+          @out = STDOUT.dup
+          @out.sync = true
+          @numbers = {}.compare_by_identity
+          groups = RSpec.world.example_groups.flat_map(&:descendants)
+          groups.flat_map(&:examples).each_with_index { |example, index| @numbers[example] = index + 1 }
+          say("started", 0)
+        end
+
+        def example_started(event)
+          report("began", event.example)
+        end
+
+        def example_passed(event)
+          report("retried", event.example) if event.example.metadata[:retry_attempts].to_i > 0
+          report("passed", event.example)
+        end
+
+        def example_pending(event)
+          report("skipped", event.example, event.example.execution_result.pending_message)
+        end
+
+        def example_failed(event)
+          error = event.exception
+          type = error.class.name.to_s.start_with?("RSpec::") ? "" : "#{error.class}: "
+          report("failed", event.example, type + error.message.to_s.scrub[0, 500].split.join(" "))
+        end
+
+        def close(_)
+          say("ended", 0)
+        end
+
+        def report(word, example, message = "")
+          number = @numbers[example] ||= @numbers.size + 1
+          file = example.metadata[:rerun_file_path] || example.file_path
+          name = example.full_description
+          name += example.description if word == "began" && example.metadata[:description].to_s.empty?
+          say(word, number, file, name, example.location, message)
+        end
+
+        def say(*fields)
+          line = fields.map { |field| field.to_s.b[/.*/].tr("\t", " ") }.join("\t")
+          STDOUT.flush unless STDOUT.closed?
+          @out.write("\#(mark)#{line}\n")
+        end
+      end.new
+
+      RSpec.configure do |config|
+        config.before(:suite) do
+          listener.start
+          events = %i[example_started example_passed example_pending example_failed close]
+          config.reporter.register_listener(listener, *events)
+        end
+      end
+
+      """#)
+}

@@ -1,0 +1,108 @@
+import Text
+
+/// Reads the output of Ruby's test-unit, which reports each failure as soon as it happens.
+///
+/// With `-v` it prints a tree of the classes and their tests, and ends each test with its duration. A test's name is
+/// that of the reports, as in `test_adds(CartTest)`.
+struct TestUnit: Runner {
+  static let name: String = "test-unit"
+
+  private static let indentationOfLevel: Int = 2
+
+  /// The line of the banner; nil outside a run.
+  private var start: Int?
+  private var previous: String = ""
+  /// The classes around the current line of the tree, outermost first.
+  private var classes: [String] = []
+  /// The test of the tree that has begun and not ended, and whether a report has given it an outcome.
+  private var running: (test: TestID, line: Int, isReported: Bool)?
+  /// The failed assertion whose message has not come yet, with the lines that may name its place.
+  private var unexplained: (test: TestID, frames: [String])?
+  private var failed: [TestID] = []
+
+  mutating func read(_ line: OutputLine, into transcript: inout Transcript) {
+    let text: String = line.text
+    defer { previous = text }
+    if text == "Started", previous.hasPrefix("Loaded suite ") {
+      finish(&transcript)
+      start = line.number
+      return transcript.beginRun(hasBanner: true)
+    }
+    guard let start else { return }
+    if text.has(" assertions, "), var totals = line.count(ofTotal: ["tests"]) {
+      let pending: Int = line.sum(before: ["pendings"])
+      (totals.ran, totals.skipped) = (max(0, totals.ran - pending), totals.skipped + pending)
+      // The runner counts each failure of a test, such as one in its teardown.
+      if !failed.isEmpty { totals.failed = failed.count }
+      transcript.emit(.totals(totals))
+      transcript.endRun()
+      self = TestUnit()
+    } else if !read(report: line, scope: start, into: &transcript) {
+      read(tree: line, scope: start, into: &transcript)
+    }
+  }
+
+  /// Settles a run that has not reached its totals.
+  mutating func finish(_ transcript: inout Transcript) {
+    guard let start else { return }
+    let last: Int = running?.line ?? transcript.runs.last?.last ?? start
+    transcript.emit(.unfinished(running?.test ?? .unnamed(at: start)), at: last)
+    self = TestUnit()
+  }
+
+  /// Reads a line of a report, and returns whether it is one.
+  private mutating func read(report line: OutputLine, scope: Int, into transcript: inout Transcript) -> Bool {
+    let text: String = line.text
+    guard previous.hasPrefix("====="), let kind = text.before(": "), let rest = text.after(": "),
+      ["Failure", "Error", "Pending", "Omission"].contains(kind)
+    else { return read(explanation: line, into: &transcript) }
+    let title: String =
+      kind == "Omission"
+      ? String(rest.split(separator: " [").last?.dropLast() ?? "") : rest.before("): ").map { $0 + ")" } ?? rest
+    let message: String? = kind == "Omission" ? rest.before(" [") : rest.after("): ")
+    let test: TestID = running?.test ?? TestID(name: title, scope: scope)
+    running?.isReported = true
+    guard kind == "Failure" || kind == "Error" else {
+      transcript.emit(.skipped(test, reason: message))
+      return true
+    }
+    if failed.last != test { failed.append(test) }
+    transcript.emit(.failed(test, .unknown))
+    if let message { transcript.emit(.explained(test, FailureReason(message: message))) }
+    unexplained = message == nil ? (test, []) : nil
+    return true
+  }
+
+  /// Reads a line after the title of a failed assertion, whose message follows its backtrace and its source.
+  private mutating func read(explanation line: OutputLine, into transcript: inout Transcript) -> Bool {
+    guard let (test, frames) = unexplained else { return false }
+    if line.text.has(":in ") {
+      unexplained = (test, frames.isEmpty ? [line.text] : frames)
+    } else if line.indentation == 0 {
+      unexplained = nil
+      guard !line.text.hasPrefix("=====") else { return true }
+      transcript.emit(.explained(test, FailureReason(message: line.text, frames: frames)))
+    }
+    return true
+  }
+
+  private mutating func read(tree line: OutputLine, scope: Int, into transcript: inout Transcript) {
+    let text: String = line.text
+    let depth: Int = line.indentation / Self.indentationOfLevel
+    if running == nil, text.hasPrefix("test"), depth > 0, !classes.isEmpty,
+      let method = text.before(":\t") ?? (text.hasSuffix(":") ? String(text.dropLast()) : nil)
+    {
+      let name: String = "\(method)(\(classes.prefix(depth).joined(separator: "::")))"
+      running = (TestID(name: name, scope: scope), line.number, false)
+      transcript.emit(.began(TestID(name: name, scope: scope)))
+    } else if running == nil, text.hasSuffix(":"), depth <= classes.count {
+      classes = classes.prefix(depth) + [String(text.dropLast())]
+    }
+    guard text.hasSuffix(")"), let (test, _, isReported) = running,
+      let duration = text.split(separator: ": (", omittingEmptySubsequences: false).last,
+      Double(duration.dropLast()) != nil
+    else { return }
+    running = nil
+    if !isReported { transcript.emit(.passed(test)) }
+  }
+}
