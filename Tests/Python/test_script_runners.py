@@ -1,9 +1,16 @@
 """The real runners of JavaScript, Ruby, PHP, Perl and the shell under `orrery test`, with five suites each."""
+import os
 from dataclasses import dataclass, field
 
 import pytest
 
 from runner_suites import needs, run_suite
+
+
+@pytest.fixture(autouse=True)
+def debian_modules(monkeypatch):
+    """Lets a Node.js that is not Debian's find the modules of Debian's Mocha."""
+    monkeypatch.setenv("NODE_PATH", os.environ.get("NODE_PATH", "/usr/share/nodejs"))
 
 
 @dataclass
