@@ -120,7 +120,10 @@ struct JavaScriptRunnerTests {
     let named = ["cart adds passed", "cart breaks failed", "cart inner: x bad failed"]
     let others = ["cart later skipped", "top passed", "twice done failed"]
     #expect(whole.summary == named + others)
-    #expect(whole.failures.map(\.test.error) == ["AssertionError", "TypeError \"lost\"", "Error \"done called multiple times\""])
+    #expect(
+      whole.failures.map(\.test.error) == [
+        "AssertionError", "TypeError \"lost\"", "Error \"done called multiple times\"",
+      ])
     #expect(whole.failures[0].assertion?.location == "test/a.js:3")
     #expect(outcome(Self.mochaTree).summary == ["(unnamed) unfinished"] + named + others)
   }

@@ -92,7 +92,8 @@ struct RubyAndPHPRunnerTests {
   private static let totals = "¶Tests: 4, Assertions: 2, Failures: 1, Skipped: 1, Risky: 1."
 
   /// The lines of TeamCity for one test, with any line between its start and its end.
-  private static func test(_ name: String, _ kind: String = "", _ attributes: String = "") -> String {
+  private static func test(_ name: String, _ kind: String = "", _ attributes: String = "") -> String
+  {
     "##teamcity[testStarted name='\(name)' locationHint='php_qn:///a.php::\\Shop\\A::\(name)']¶"
       + (kind.isEmpty ? "" : "##teamcity[\(kind) name='\(name)' \(attributes)]¶")
       + "##teamcity[testFinished name='\(name)' duration='2']¶"
@@ -123,7 +124,9 @@ struct RubyAndPHPRunnerTests {
   }
 
   @Test(arguments: [
-    ("##teamcity[testStarted name='a' locationHint='php_qn:///a.php::\\A::a']", ["A::a unfinished"]),
+    (
+      "##teamcity[testStarted name='a' locationHint='php_qn:///a.php::\\A::a']", ["A::a unfinished"]
+    ),
     ("..", ["(unnamed) unfinished"]), ("", []), (".¶OK (1 test, 1 assertion)", ["1 passed"]),
   ])
   func `PHPUnit's banner needs totals only if tests have begun`(log: String, expected: [String]) {
@@ -136,13 +139,16 @@ struct RubyAndPHPRunnerTests {
     #expect(SuiteOutcome(reading: "", reports: [report]).summary == ["a passed"])
   }
 
-  @Test(arguments: [
-    ("ruby -Itest test/a_test.rb", "ruby -Itest test/a_test.rb -v", nil),
-    ("ruby deploy.rb", "ruby deploy.rb", nil), ("bin/rails test", "bin/rails test -v", "Minitest"),
-    ("rspec spec", "rspec spec --require=./.orrery/test/listener.rb", "RSpec"),
-    ("php -d a=b vendor/bin/phpunit t", "php -d a=b vendor/bin/phpunit --teamcity t", "PHPUnit"),
-    ("phpunit --list-tests", "phpunit --list-tests", nil), ("prove -l t", "prove -v -l t", "Prove"),
-  ] as [(String, String, String?)])
+  @Test(
+    arguments: [
+      ("ruby -Itest test/a_test.rb", "ruby -Itest test/a_test.rb -v", nil),
+      ("ruby deploy.rb", "ruby deploy.rb", nil),
+      ("bin/rails test", "bin/rails test -v", "Minitest"),
+      ("rspec spec", "rspec spec --require=./.orrery/test/listener.rb", "RSpec"),
+      ("php -d a=b vendor/bin/phpunit t", "php -d a=b vendor/bin/phpunit --teamcity t", "PHPUnit"),
+      ("phpunit --list-tests", "phpunit --list-tests", nil),
+      ("prove -l t", "prove -v -l t", "Prove"),
+    ] as [(String, String, String?)])
   func `a command gets the options that name every test`(
     command: String, expected: String, runner: String?
   ) {

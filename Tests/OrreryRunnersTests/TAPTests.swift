@@ -87,7 +87,8 @@ struct TAPTests {
     let verbose = SuiteOutcome(
       reading: lines.map { $0.trimmingPrefix("+") }.joined(separator: "¶").replacing("@", with: ""))
     let quiet = SuiteOutcome(
-      reading: lines.filter { !$0.hasPrefix("+") }.joined(separator: "¶").replacing("@", with: "ok"))
+      reading: lines.filter { !$0.hasPrefix("+") }.joined(separator: "¶").replacing("@", with: "ok")
+    )
     let common = ["t/b.t.3 failed", "t/b.t.breaks failed", "t/c.t unfinished", "t/d.t skipped"]
     let others = ["t/a.t.2 skipped", "t/a.t.adds passed", "t/b.t.adds passed", "t/c.t.adds passed"]
     #expect(verbose.summary.sorted() == (common + others).sorted())

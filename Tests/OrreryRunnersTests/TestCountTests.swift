@@ -36,7 +36,10 @@ import Testing
       0, 1
     ),
     ("1..2¶ok 1 - a¶ok 2 - b # SKIP no db", 1, 1), ("1..0 # Skipped: no db", 0, 0),
-    ("  ok 1 - a # SKIP¶  1..1¶ok 1 - suite¶1..1¶# tests 1¶# pass 0¶# skipped 1¶# duration_ms 4.2", 0, 1),
+    (
+      "  ok 1 - a # SKIP¶  1..1¶ok 1 - suite¶1..1¶# tests 1¶# pass 0¶# skipped 1¶# duration_ms 4.2",
+      0, 1
+    ),
     ("ℹ tests 2¶ℹ pass 2¶ℹ fail 0¶ℹ duration_ms 5", 2, 0),
     ("Test Suites: 1 passed, 1 total¶Tests:       2 skipped, 2 total", 0, 2),
     ("No tests found, exiting with code 0", 0, 0), ("   Tests  1 passed | 2 skipped (3)", 1, 2),

@@ -57,7 +57,8 @@ enum Runners {
       ProgramScript.self, Pytest.self, Unittest.self, GoTest.self, CargoTest.self, Nextest.self,
       GoogleTest.self, DotNetTest.self, Maven.self, Gradle.self, JUnitConsole.self, TAP.self,
       NodeTest.self, Jest.self, Vitest.self, RSpec.self, Mocha.self, PHPUnit.self, Prove.self,
-      Minitest.self, TestUnit.self, ListenerOutput.self, CTest.self, XCTest.self, SwiftTesting.self, PlainSummary.self,
+      Minitest.self, TestUnit.self, ListenerOutput.self, CTest.self, XCTest.self, SwiftTesting.self,
+      PlainSummary.self,
     ]
   }
 

@@ -71,7 +71,8 @@ struct Jest: Runner {
       retried.append((name, line.number))
     } else if text.hasPrefix("Tests: "), line.words.last == "total" {
       emitRetries(into: &transcript)
-      var totals: TestCount = line.countByOutcome + TestCount(ran: otherFailures, failed: otherFailures)
+      var totals: TestCount =
+        line.countByOutcome + TestCount(ran: otherFailures, failed: otherFailures)
       totals.retried = outcomes.count { $0 == .passedOnRetry }
       transcript.emit(.totals(totals))
       transcript.endRun()
@@ -92,7 +93,9 @@ struct Jest: Runner {
     }
   }
 
-  private mutating func read(header line: OutputLine, of path: String, into transcript: inout Transcript) {
+  private mutating func read(
+    header line: OutputLine, of path: String, into transcript: inout Transcript
+  ) {
     transcript.enterRun()
     if files.isEmpty {
       transcript.withdraw(since: transcript.lineAfterPreviousRun) { $0.event.isFailure }
@@ -109,7 +112,9 @@ struct Jest: Runner {
     tree = ([], line.number + 1)
   }
 
-  private mutating func read(tree line: OutputLine, of index: Int, into transcript: inout Transcript) {
+  private mutating func read(
+    tree line: OutputLine, of index: Int, into transcript: inout Transcript
+  ) {
     let text: String = line.text
     let depth: Int = (line.indentation - files[index].margin) / Self.titleIndentation - 1
     tree = (Array(tree.titles.prefix(max(0, depth))), line.number + 1)
@@ -130,7 +135,8 @@ struct Jest: Runner {
     }
   }
 
-  private mutating func read(title: String, in line: OutputLine, into transcript: inout Transcript) {
+  private mutating func read(title: String, in line: OutputLine, into transcript: inout Transcript)
+  {
     let name: String = title.trimmed
     let isExit: Bool = name.hasPrefix(Self.exitNotice)
     // After the totals, such lines list the handles that are still open.
@@ -156,7 +162,9 @@ struct Jest: Runner {
   private mutating func takeRetry(of test: TestID, in index: Int) -> Bool {
     guard !files[index].retried.isEmpty else { return false }
     let name: String = test.name.replacing(Self.separator, with: " ")
-    guard let found = files[index].retried.firstIndex(where: { $0.name == name }) else { return false }
+    guard let found = files[index].retried.firstIndex(where: { $0.name == name }) else {
+      return false
+    }
     files[index].retried.remove(at: found)
     return true
   }

@@ -55,8 +55,10 @@ struct Minitest: Runner {
   }
 
   static func namingEveryTest(in command: [String]) -> [String] {
-    let own: [String] = Array(command.drop { command[0].programName == "ruby" && !$0.hasSuffix(".rb") })
-    let isNeedless: Bool = own.hasOption(["-v", "--verbose", "-h", "--help"]) || command.contains("-e")
+    let own: [String] = Array(
+      command.drop { command[0].programName == "ruby" && !$0.hasSuffix(".rb") })
+    let isNeedless: Bool =
+      own.hasOption(["-v", "--verbose", "-h", "--help"]) || command.contains("-e")
     return isNeedless ? command : command + ["-v"]
   }
 
@@ -105,17 +107,23 @@ struct Minitest: Runner {
       announcesSkip = kind == "Skipped:"
       return true
     }
-    guard let last = reports.indices.last, reports[last].nextLine == line.number else { return false }
+    guard let last = reports.indices.last, reports[last].nextLine == line.number else {
+      return false
+    }
     reports[last].nextLine += 1
     if reports[last].lines.count < Self.mostLines { reports[last].lines.append(text) }
     return true
   }
 
-  private mutating func read(progress line: OutputLine, scope: Int, into transcript: inout Transcript) {
+  private mutating func read(
+    progress line: OutputLine, scope: Int, into transcript: inout Transcript
+  ) {
     let text: String = line.text
     lastLine = line.number
     if transcript.isInRun { transcript.extendRun() }
-    let sign: (ending: String, status: TestResult.Status)? = Self.signs.first { text.hasSuffix($0.ending) }
+    let sign: (ending: String, status: TestResult.Status)? = Self.signs.first {
+      text.hasSuffix($0.ending)
+    }
     for name in Self.announcements(in: text, hasSign: sign != nil) {
       let test: TestID = TestID(name: name, scope: scope)
       running.append((test, line.number))

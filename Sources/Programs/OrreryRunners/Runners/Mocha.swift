@@ -96,7 +96,9 @@ struct Mocha: Runner {
       transcript.emit(reason.map { .explained(test, $0) } ?? .reportBegan(test), at: report.line)
     }
     // Mocha counts a test twice if it fails after it has passed.
-    count.ran -= zip(results, results.dropFirst()).count { $0.status == .passed && $0.line == $1.line }
+    count.ran -= zip(results, results.dropFirst()).count {
+      $0.status == .passed && $0.line == $1.line
+    }
     transcript.emit(.totals(count), at: totals.line)
   }
 
@@ -144,7 +146,9 @@ struct Mocha: Runner {
     guard !isInObject, line.indentation.isMultiple(of: Self.indentationOfLevel) else { return }
     let isOutermost: Bool = line.indentation == Self.indentationOfLevel
     // Mocha prints two empty lines first, and one after each outermost suite.
-    if isOutermost, blankLines > 1 || starts.isEmpty { starts.append((line.number, results.count, blankLines > 1)) }
+    if isOutermost, blankLines > 1 || starts.isEmpty {
+      starts.append((line.number, results.count, blankLines > 1))
+    }
     if isOutermost, blankLines > 0 { suites = [] }
     let depth: Int = line.indentation / Self.indentationOfLevel - 1
     guard depth <= suites.count, depth > 0 || suites.isEmpty, !starts.isEmpty else { return }
@@ -158,7 +162,8 @@ struct Mocha: Runner {
     let same: Result? = results.last.flatMap {
       status == .failed && $0.name == name && $0.status == .passed ? $0 : nil
     }
-    results.append(Result(line: same?.line ?? line.number, name: name, status: status, report: report))
+    results.append(
+      Result(line: same?.line ?? line.number, name: name, status: status, report: report))
     guard starts.last?.isSure == true else { return }
     if status == .failed { transcript.noteFailure(.sincePreviousResult) }
     if status == .passed, depth > 0, blankLines == 0, !text.hasPrefix("✓") {
@@ -167,7 +172,9 @@ struct Mocha: Runner {
   }
 
   /// Reads a line of the totals or of the reports, and returns whether it can be one.
-  private mutating func read(afterTotals line: OutputLine, into transcript: inout Transcript) -> Bool {
+  private mutating func read(afterTotals line: OutputLine, into transcript: inout Transcript)
+    -> Bool
+  {
     let text: String = line.text
     if reports.isEmpty, line.counts(["pending", "failing"]) {
       let failed: Int = line.sum(before: ["failing"])

@@ -64,7 +64,8 @@ struct NodeTest: Runner {
     }
     for index in tree.results.indices where tree.results[index].status != .failed {
       // A suite without tests looks like a test that has passed.
-      let isEmptySuite: Bool = end != nil && totals.ran == 0 && tree.results[index].status == .passed
+      let isEmptySuite: Bool =
+        end != nil && totals.ran == 0 && tree.results[index].status == .passed
       if !isReal || isEmptySuite { tree.results[index].status = nil }
     }
     let named: TestCount = tree.emit(into: &transcript)

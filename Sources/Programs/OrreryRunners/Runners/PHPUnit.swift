@@ -99,12 +99,16 @@ struct PHPUnit: Runner {
     lastProgress = line.number
   }
 
-  private mutating func read(service: String, at line: OutputLine, into transcript: inout Transcript) {
+  private mutating func read(
+    service: String, at line: OutputLine, into transcript: inout Transcript
+  ) {
     hasServiceLines = true
     if let path = Self.attribute("locationHint", in: service)?.after("::\\") {
       className = path.before("::") ?? path
     }
-    guard let kind = service.before(" "), let name = Self.attribute("name", in: service) else { return }
+    guard let kind = service.before(" "), let name = Self.attribute("name", in: service) else {
+      return
+    }
     let own: String = className.isEmpty || name == className ? name : "\(className)::\(name)"
     let test: TestID = TestID(name: own, scope: start ?? 0)
     switch kind {
@@ -117,9 +121,12 @@ struct PHPUnit: Runner {
       let message: String = Self.attribute("message", in: service) ?? ""
       let details: String = Self.attribute("details", in: service)?.trimmed ?? ""
       let isSkip: Bool = kind == "testIgnored"
-      guard isSkip || !details.isEmpty || !Self.risks.contains(where: message.hasPrefix) else { return }
+      guard isSkip || !details.isEmpty || !Self.risks.contains(where: message.hasPrefix) else {
+        return
+      }
       running?.isReported = true
-      let lines: [String] = [message.before("\n") ?? message] + details.split(separator: "\n").map(String.init)
+      let lines: [String] =
+        [message.before("\n") ?? message] + details.split(separator: "\n").map(String.init)
       reports.append(Report(test: test, line: line.number, isSkip: isSkip, lines: lines))
       if !isSkip { transcript.noteFailure(.sincePreviousResult) }
     default: return
@@ -151,7 +158,9 @@ struct PHPUnit: Runner {
       reports.append(Report(test: test, line: line.number, isSkip: listsSkips))
     } else if listsSkips != nil, listLength > 0, let last = reports.indices.last {
       if reports[last].lines.count < Self.mostLines { reports[last].lines.append(text) }
-    } else if text.hasPrefix(".") || text.prefix(while: { $0 != " " }).allSatisfy(".FESIRWDN".contains) {
+    } else if text.hasPrefix(".")
+      || text.prefix(while: { $0 != " " }).allSatisfy(".FESIRWDN".contains)
+    {
       noteProgress(at: line, in: &transcript)
     }
   }
@@ -159,7 +168,8 @@ struct PHPUnit: Runner {
   /// A title without the values that follow the key of a data set.
   private static func withoutArguments(_ title: String) -> String {
     guard let method = title.before(dataSet), let rest = title.after(dataSet) else { return title }
-    let key: String? = rest.hasPrefix("\"") ? rest.before("\" (").map { $0 + "\"" } : rest.before(" (")
+    let key: String? =
+      rest.hasPrefix("\"") ? rest.before("\" (").map { $0 + "\"" } : rest.before(" (")
     return method + dataSet + (key ?? rest)
   }
 

@@ -132,7 +132,8 @@ struct Prove: Runner {
       let name: String = rest.hasPrefix("'") ? String(rest.dropFirst().dropLast()) : ""
       diagnostics.append(
         Diagnostic(
-          line: line.number, name: TAPLine("ok - " + name).flatMap { name.isEmpty ? nil : $0.name } ?? "",
+          line: line.number,
+          name: TAPLine("ok - " + name).flatMap { name.isEmpty ? nil : $0.name } ?? "",
           isTopLevel: line.indentation == 0, nextFile: files.count))
       isInDiagnostic = true
       if name.isEmpty { add(detail: rest) }

@@ -74,7 +74,8 @@ struct RSpec: Runner {
       listsPending = nil
     } else if let listsPending {
       if line.indentation == Self.titleIndentation, Int(text.before(") ") ?? "") != nil {
-        reports.append(Report(line: line.number, name: text.after(") ") ?? "", isPending: listsPending))
+        reports.append(
+          Report(line: line.number, name: text.after(") ") ?? "", isPending: listsPending))
       } else if let last = reports.indices.last, reports[last].comments.count < Self.mostLines {
         if let comment = text.following("# ") {
           reports[last].comments.append(comment)
@@ -86,7 +87,9 @@ struct RSpec: Runner {
   }
 
   /// Ends the run at its totals; a file that could not be loaded counts as a failed test.
-  private mutating func end(with totals: TestCount, at line: OutputLine, in transcript: inout Transcript) {
+  private mutating func end(
+    with totals: TestCount, at line: OutputLine, in transcript: inout Transcript
+  ) {
     for (path, number) in brokenFiles {
       transcript.emit(.failed(TestID(name: path), .unknown), at: number)
     }
@@ -98,7 +101,8 @@ struct RSpec: Runner {
     }
     let failed: Int = line.sum(before: ["failure", "failures"]) + brokenFiles.count
     transcript.emit(
-      .totals(TestCount(ran: totals.ran + brokenFiles.count, skipped: totals.skipped, failed: failed)))
+      .totals(
+        TestCount(ran: totals.ran + brokenFiles.count, skipped: totals.skipped, failed: failed)))
     transcript.endRun()
     let ofFailures: [Report] = reports.filter { !$0.isPending }
     self = RSpec()

@@ -51,14 +51,17 @@ struct TestUnit: Runner {
   }
 
   /// Reads a line of a report, and returns whether it is one.
-  private mutating func read(report line: OutputLine, scope: Int, into transcript: inout Transcript) -> Bool {
+  private mutating func read(report line: OutputLine, scope: Int, into transcript: inout Transcript)
+    -> Bool
+  {
     let text: String = line.text
     guard previous.hasPrefix("====="), let kind = text.before(": "), let rest = text.after(": "),
       ["Failure", "Error", "Pending", "Omission"].contains(kind)
     else { return read(explanation: line, into: &transcript) }
     let title: String =
       kind == "Omission"
-      ? String(rest.split(separator: " [").last?.dropLast() ?? "") : rest.before("): ").map { $0 + ")" } ?? rest
+      ? String(rest.split(separator: " [").last?.dropLast() ?? "")
+      : rest.before("): ").map { $0 + ")" } ?? rest
     let message: String? = kind == "Omission" ? rest.before(" [") : rest.after("): ")
     let test: TestID = running?.test ?? TestID(name: title, scope: scope)
     running?.isReported = true
@@ -74,7 +77,9 @@ struct TestUnit: Runner {
   }
 
   /// Reads a line after the title of a failed assertion, whose message follows its backtrace and its source.
-  private mutating func read(explanation line: OutputLine, into transcript: inout Transcript) -> Bool {
+  private mutating func read(explanation line: OutputLine, into transcript: inout Transcript)
+    -> Bool
+  {
     guard let (test, frames) = unexplained else { return false }
     if line.text.has(":in ") {
       unexplained = (test, frames.isEmpty ? [line.text] : frames)

@@ -61,7 +61,9 @@ struct Vitest: Runner {
   mutating func finish(_ transcript: inout Transcript) {
     defer { self = Vitest() }
     guard let lastResult else { return }
-    for test in unlisted.values.joined() { transcript.emit(.failed(test, .unknown), at: test.scope) }
+    for test in unlisted.values.joined() {
+      transcript.emit(.failed(test, .unknown), at: test.scope)
+    }
     transcript.emit(.unfinished(.unnamed(at: 0)), at: lastResult)
   }
 
@@ -92,8 +94,9 @@ struct Vitest: Runner {
 
   private mutating func read(progress line: OutputLine, into transcript: inout Transcript) {
     let text: String = line.text
-    guard let (sign, status) = Self.signs.first(where: { text.following($0.sign) != nil })
-      ?? text.following("❯ ").map({ _ in ("❯ ", .failed) }),
+    guard
+      let (sign, status) = Self.signs.first(where: { text.following($0.sign) != nil })
+        ?? text.following("❯ ").map({ _ in ("❯ ", .failed) }),
       let title = text.following(sign)?.trimmed
     else { return }
     let head: String = title.before(Self.separator) ?? title.before(" (") ?? ""
@@ -122,8 +125,12 @@ struct Vitest: Runner {
   private static func withoutMeasures(_ title: String) -> String {
     var words: [Substring] = title.split(separator: " ", omittingEmptySubsequences: false)
     if title.hasSuffix(" MB heap used") { words.removeLast(min(words.count, 4)) }
-    for mark in ["(repeat", "(retry"] where words.dropLast().last == mark[...] { words.removeLast(2) }
-    if let last = words.last, last.hasSuffix("ms"), Int(last.dropLast(2)) != nil { words.removeLast() }
+    for mark in ["(repeat", "(retry"] where words.dropLast().last == mark[...] {
+      words.removeLast(2)
+    }
+    if let last = words.last, last.hasSuffix("ms"), Int(last.dropLast(2)) != nil {
+      words.removeLast()
+    }
     return words.joined(separator: " ")
   }
 

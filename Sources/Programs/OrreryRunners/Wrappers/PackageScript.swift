@@ -49,7 +49,8 @@ struct PackageScript {
     let named: [String] = command.innerNamingEveryTest { $0 == name ? nil : scripts($0) }
     let added: [String] = Self.appendable(of: named, to: command.inner)
     // A listener's path is relative to the folder in which the script starts.
-    let leavesFolder: Bool = scripts(name)?.split(whereSeparator: " ;&(".contains).contains("cd") == true
+    let leavesFolder: Bool =
+      scripts(name)?.split(whereSeparator: " ;&(".contains).contains("cd") == true
     if leavesFolder, Listener.isLoaded(by: added) { return words }
     return added.isEmpty ? words : words + (needsSeparator ? ["--"] : []) + added
   }
