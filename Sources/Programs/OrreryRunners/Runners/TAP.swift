@@ -53,8 +53,8 @@ struct TAP: Runner {
     let isCutShort: Bool = stream.plan.map { stream.topLevelCount < $0 } ?? hasVersion
     if isCutShort, !hasNodeTotals, !stream.isEmpty {
       let test: TestID = .unnamed(at: stream.start)
-      let plan: String = stream.plan.map { "a plan of \($0)" } ?? "no plan"
-      let message: String = "the TAP output has \(stream.topLevelCount) results and \(plan)"
+      let plan: String = stream.plan.map { "of \($0)" } ?? "without a plan"
+      let message: String = "the TAP output ends after result \(stream.topLevelCount) \(plan)"
       transcript.emit(.unfinished(test), at: stream.lastLine)
       transcript.emit(
         .explained(test, FailureReason(message: message, isSigned: false)), at: stream.lastLine)
@@ -68,7 +68,7 @@ struct TAP: Runner {
     let count: TestCount = tree.emit(into: &transcript)
     if stream.hasAnyPlan || hasNodeTotals {
       transcript.emit(.totals(count), at: stream.lastLine)
-    } else if !hasVersion, count.failed > 0, stream.numbered > 0 || tree.results.first?.line == 1 {
+    } else if !hasVersion, count.failed > 0, stream.beginsLikeTAP {
       // Nothing shows where such a producer ends, so only its results are kept from a later runner without a banner.
       for result in tree.results { transcript.claim(result.line...result.line) }
     }

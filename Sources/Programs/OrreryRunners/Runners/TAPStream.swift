@@ -17,6 +17,8 @@ struct TAPStream {
   private(set) var numbered: Int = 0
   /// The headers of the subtests that have no result yet, outermost first.
   private(set) var parents: [(name: String, indentation: Int)] = []
+  /// Whether its first result has the number 1, or is the log's first line and has a dash in place of a number.
+  private(set) var beginsLikeTAP: Bool = false
   private var tree: ResultTree = ResultTree()
   /// The lines of the passes that have neither a number nor a dash, and so count only under a plan.
   private var informalLines: [Int] = []
@@ -80,6 +82,7 @@ struct TAPStream {
     let isDoubtful: Bool =
       isNested ? parents.isEmpty && !hasNestedPlan : result.number.map { $0 > numbered + 1 } ?? true
     parents.removeAll { $0.indentation >= line.indentation }
+    if isEmpty { beginsLikeTAP = result.number.map { $0 == 1 } ?? (result.isFormal && line.number == 1) }
     let status: TestResult.Status =
       result.skipReason != nil ? .skipped : result.isOK ? .passed : .failed
     tree.results.append(

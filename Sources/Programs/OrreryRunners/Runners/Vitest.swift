@@ -7,7 +7,7 @@ import Text
 /// Its `verbose` reporter also prints a line for each test, whose name begins with its file.
 struct Vitest: Runner {
   private static let signs: [(sign: String, status: TestResult.Status)] = [
-    ("✓ ", .passed), ("× ", .failed), ("↓ ", .skipped), ("□ ", .skipped),
+    ("✓ ", .passed), ("× ", .failed), ("↓ ", .skipped), ("□ ", .skipped), ("❯ ", .failed),
   ]
   private static let separator: String = " > "
 
@@ -94,9 +94,7 @@ struct Vitest: Runner {
 
   private mutating func read(progress line: OutputLine, into transcript: inout Transcript) {
     let text: String = line.text
-    guard
-      let (sign, status) = Self.signs.first(where: { text.following($0.sign) != nil })
-        ?? text.following("❯ ").map({ _ in ("❯ ", .failed) }),
+    guard let (sign, status) = Self.signs.first(where: { text.following($0.sign) != nil }),
       let title = text.following(sign)?.trimmed
     else { return }
     let head: String = title.before(Self.separator) ?? title.before(" (") ?? ""
@@ -105,12 +103,11 @@ struct Vitest: Runner {
     if namesFile, !title.has(Self.separator) { return file = head }
     let isRetried: Bool = status == .passed && title.has(" (retry x")
     // The default reporter shows only some tests, so of those only the retried ones are named.
-    guard let prefix = namesFile ? "" : isRetried ? file.map { $0 + Self.separator } : nil else {
-      return
-    }
+    guard namesFile || isRetried else { return }
+    let prefix: String = namesFile ? "" : file.map { $0 + Self.separator } ?? ""
     hasVerboseLines = hasVerboseLines || namesFile
     let note: String? = status == .skipped && title.hasSuffix("]") ? title.after(" [") : nil
-    let name: String = note.flatMap { _ in title.before(" [") } ?? title
+    let name: String = (note == nil ? nil : title.before(" [")) ?? title
     let test: TestID = TestID(name: prefix + Self.withoutMeasures(name), scope: line.number)
     switch status {
     case .failed: unlisted[test.name, default: []].append(test)
