@@ -114,9 +114,11 @@ package struct SuiteOutcome {
     let all: [Int] = inLog.map(\.index) + failing.filter { entries[$0].id == nil }
     // A single further test needs no shared finding.
     let limit: Int = Self.mostFindings + (all.count == Self.mostFindings + 1 ? 1 : 0)
+    var latest: (name: String, reports: [TestAssertion.Report])?
     for index in all.prefix(limit) {
       var failure: TestResults.Failure =
-        entries[index].id.map(log.failure(of:)) ?? TestResults.Failure(of: tests[index])
+        entries[index].id.map { log.failure(of: $0, latest: &latest) }
+        ?? TestResults.Failure(of: tests[index])
       failure.adopt(tests[index])
       // A name can spell out another test's name and error, which would give both one signature.
       let test: FailedTest = failure.test

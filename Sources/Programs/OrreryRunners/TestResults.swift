@@ -191,12 +191,19 @@ package struct TestResults {
   }
 
   /// Finds the runner's report about a failed test, and the time at which the test ran.
-  func failure(of id: TestID) -> Failure {
+  ///
+  /// `latest` keeps the reports that mention a name, so that the log is searched once for all tests of that name.
+  func failure(of id: TestID, latest: inout (name: String, reports: [TestAssertion.Report])?)
+    -> Failure
+  {
     let lines: SortedMap<TestID, [Int]> = failureLines
     let subtests: [TestID] =
       names.isGoTest(id) ? lines.keys.filter { GoTest.isSubtest($0, of: id) } : []
-    let reports: [TestAssertion.Report] = TestAssertion.reports(
-      of: names.test(id).name, in: log.lines, hiding: log.secrets)
+    let name: String = names.test(id).name
+    if latest?.name != name {
+      latest = (name, TestAssertion.reports(of: name, in: log.lines, hiding: log.secrets))
+    }
+    let reports: [TestAssertion.Report] = latest?.reports ?? []
     let reported: TestAssertion? = reports.filter { report in
       guard let owner = names.owner(ofLine: log.droppedLines + report.index + 1) else {
         return true

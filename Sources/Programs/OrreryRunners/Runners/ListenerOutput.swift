@@ -84,7 +84,9 @@ struct ListenerOutput: Runner {
 
   /// Notes where the reporter's own reports begin, so that their text counts for the right test.
   private mutating func read(reporter line: OutputLine, into transcript: inout Transcript) {
-    guard start != nil, running == nil else { return }
+    guard start != nil else { return }
+    transcript.extendRun()
+    guard running == nil else { return }
     listsSkips = RSpec.listsPending(after: line.text) ?? listsSkips
     let tests: [TestID] = listsSkips ? reported.skipped : reported.failed
     guard let number = line.text.before(") ").flatMap({ UInt32($0) }),

@@ -40,7 +40,8 @@ struct NodeTest: Runner {
       if end != nil, rest.hasPrefix("tests ") { finish(&transcript) }
       if end == nil { read(totals: OutputLine(rest, number: line.number), into: &transcript) }
     } else if text == "✖ failing tests:" {
-      nextRepeated = end == nil ? nil : 0
+      // Without totals before it, this is not the output of a run that was cut short.
+      (nextRepeated, hasOwnDuration) = (end == nil ? nil : 0, false)
     } else if let sign = Self.signs.first(where: { text.following($0.sign) != nil }) {
       let title: Title = Title(text.following(sign.sign) ?? "")
       if nextRepeated != nil {

@@ -82,7 +82,9 @@ struct TAPStream {
     let isDoubtful: Bool =
       isNested ? parents.isEmpty && !hasNestedPlan : result.number.map { $0 > numbered + 1 } ?? true
     parents.removeAll { $0.indentation >= line.indentation }
-    if isEmpty { beginsLikeTAP = result.number.map { $0 == 1 } ?? (result.isFormal && line.number == 1) }
+    if isEmpty {
+      beginsLikeTAP = result.number.map { $0 == 1 } ?? (result.isFormal && line.number == 1)
+    }
     let status: TestResult.Status =
       result.skipReason != nil ? .skipped : result.isOK ? .passed : .failed
     tree.results.append(
