@@ -139,7 +139,8 @@ def test_a_failure_behind_exit_code_0_is_a_finding_only_if_the_totals_bear_it_ou
 
 
 def test_skips_stand_in_the_headline_and_in_junit(lab):
-    script = "echo 1..4; echo 'ok 1 - a'; echo 'ok 2 - b # SKIP slow'; for n in 3 4; do echo ok $n - c$n '# SKIP no db'; done"
+    script = """echo 1..4; echo 'ok 1 - a'; echo 'ok 2 - b # SKIP slow'
+        for n in 3 4; do echo ok $n - c$n '# SKIP no db'; done"""
     text = shell(lab, script, options="--runs 2 --seed 1 --junit j.xml")
     assert text.startswith('no failures, 1 always passes, 3 skipped ("no db") (2 runs')
     suite = ElementTree.parse(lab.folder / "j.xml").findall("testsuite")[-1]
@@ -155,7 +156,8 @@ def test_a_test_that_needs_docker_leaves_the_others_their_rates(lab):
 
 
 def test_shards_merge_to_the_table_of_the_whole_campaign(lab):
-    script = "echo 1..2; echo 'ok 1 - a'; case $ORRERY_SEED in *[0-7]) echo 'not ok 2 - b'; exit 1; esac; echo 'ok 2 - b'"
+    script = """echo 1..2; echo 'ok 1 - a'
+        case $ORRERY_SEED in *[0-7]) echo 'not ok 2 - b'; exit 1; esac; echo 'ok 2 - b'"""
     whole, _ = table(lab, script, 1, "--runs 16 --seed-from main --results all.jsonl")
     for part in 1, 2:
         table(lab, script, 1, f"--runs 16 --seed-from main --part {part}/2 --results parts/")
@@ -167,7 +169,8 @@ def test_shards_merge_to_the_table_of_the_whole_campaign(lab):
 
 def test_the_expected_time_follows_the_first_run(lab):
     lab.write("suite.sh", "true")
-    assert re.search(r"expect about [\d.]+ s for 5 runs", lab.orrery("test --jobs 1 --runs 5 -- sh suite.sh", PATH=PATH))
+    text = lab.orrery("test --jobs 1 --runs 5 -- sh suite.sh", PATH=PATH)
+    assert re.search(r"expect about [\d.]+ s for 5 runs", text)
 
 
 @pytest.mark.parametrize("second, code, outcome", [("ok", 2, "always_passes"), ("not ok", 1, "always_fails")])
