@@ -85,7 +85,7 @@ struct ServerOptions: Sendable {
     planNodes()
     findFolder(named: folder, beside: scenario.fileName)
     if let value = scenario.clients.values(of: "workspace").first { try addWorkspace(value) }
-    if let value = scenario.clients.values(of: "substitute").first { try addSubstitution(value) }
+    try addSubstitution(of: scenario.clients.values(of: "substitute"))
     addNamesAndPorts()
     try addMocks(at: options)
     try planSharing(at: options)

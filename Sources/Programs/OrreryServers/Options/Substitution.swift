@@ -32,15 +32,15 @@ struct Substitution: Hashable, Sendable {
 
 extension ServerOptions {
   /// Looks up the values in the user's shell, and else in the files such as `.env` of the workspace, which must be known.
-  mutating func addSubstitution(_ value: StrictValue) throws(ScenarioError) {
+  mutating func addSubstitution(of names: [StrictValue]) throws(ScenarioError) {
+    guard let first = names.first else { return }
     guard let workspace = programs.last?.layout.workspace else {
-      throw value.failure("substitute needs a workspace", hint: #"add workspace: ".""#)
+      throw first.failure("substitute needs a workspace", hint: #"add workspace: ".""#)
     }
     let known: [SecretVariable] = SecretVariable.all(
       inheriting: ServerEnvironment.portableNames, in: workspace)
-    let names: [String] = try value.list { (name) throws(ScenarioError) in try name.inheritedName()
-    }
-    let variables: [ServerProgram.Pair] = try names.map { (name) throws(ScenarioError) in
+    let variables: [ServerProgram.Pair] = try names.map { (value) throws(ScenarioError) in
+      let name: String = try value.inheritedName()
       let text: String? = UserEnvironment.value(of: name) ?? known.first { $0.name == name }?.value
       guard let text else {
         throw value.failure("the variable \(name) is required", hint: "export it in your shell")
