@@ -16,7 +16,7 @@ struct JavaScriptRunnerTests {
     # Subtest: later
     ok 1 - later # SKIP no db
     # Subtest: todo
-    not ok 2 - todo # TODO soon
+    not ok 2 - todo # Todo soon
     # Subtest: cart
         # Subtest: adds
         ok 1 - adds

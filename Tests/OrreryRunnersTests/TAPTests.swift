@@ -7,7 +7,7 @@ import Testing
 struct TAPTests {
   @Test(arguments: [
     (
-      "1..5¶ok 1 - a¶ok 2¶ok 3 # skip no db¶not ok 4 - b # TODO soon¶not ok 5 - c \\# todo",
+      "1..5¶ok 1 - a¶ok 2¶ok 3 # skip no db¶not ok 4 - b # Todo soon¶not ok 5 - c \\# todo",
       ["2 passed", "3 skipped", "a passed", "b skipped", "c \\# todo failed"]
     ),
     ("1..3¶ok¶not ok¶ok - a", ["a passed", "1 passed", "1 failed"]),
@@ -21,7 +21,7 @@ struct TAPTests {
       ["(unnamed) unfinished", "adds passed", "next passed"]
     ),
     ("# Subtest: A¶    not ok 1 - a¶    1..1¶not ok 1 - A¶1..1", ["A.a failed"]),
-    ("# Subtest: A¶    not ok 1 - a¶    1..1¶not ok 1 - A # TODO¶1..1", ["A.a skipped"]),
+    ("# Subtest: A¶    not ok 1 - a¶    1..1¶not ok 1 - A # Todo¶1..1", ["A.a skipped"]),
     ("# Subtest: A¶    ok 1 - a¶    1..2¶not ok 1 - A¶1..1", ["A failed", "A.a passed"]),
     ("not ok 1 - a¶.¶------¶Ran 1 test in 0.001s¶OK", ["a failed"]),
     ("ok then", []), ("1..10", []),

@@ -141,7 +141,9 @@ struct NodeTest: Runner {
       let head: String? = text.hasSuffix("ms)") ? text : text.before("ms) # ").map { $0 + "ms)" }
       guard let head, let start = head.lastIndex(of: "(") else { return }
       (name, duration) = (String(head[..<start]).trimmed, String(head[start...]))
-      skipReason = text.following(head + " # ").map { ["SKIP", "TODO"].contains($0) ? "" : $0 }
+      skipReason = text.following(head + " # ").map {
+        ["skip", "todo"].contains($0.lowercased()) ? "" : $0
+      }
     }
   }
 

@@ -148,9 +148,9 @@ struct PHPUnit: Runner {
   private mutating func read(list line: OutputLine, scope: Int, into transcript: inout Transcript) {
     let text: String = line.text
     if text.hasPrefix("There w"), text.hasSuffix(":") {
-      let kind: String = line.words.dropFirst(3).joined(separator: " ")
-      let isSkips: Bool = ["skipped test", "incomplete test"].contains(where: kind.hasPrefix)
-      let isFailures: Bool = ["error", "errors", "failure", "failures"].contains(kind)
+      let noun: String = line.words.dropFirst(3).joined(separator: " ")
+      let isSkips: Bool = ["skipped test", "incomplete test"].contains(where: noun.hasPrefix)
+      let isFailures: Bool = ["error", "errors", "failure", "failures"].contains(noun)
       (listsSkips, listLength) = (isSkips || isFailures ? isSkips : nil, 0)
     } else if let listsSkips, let title = text.following("\(listLength + 1)) ") {
       listLength += 1

@@ -2,7 +2,7 @@ import Determinism
 import ProtocolKit
 import Text
 
-/// Reads the output of Perl's `prove` and `Test::Harness`: a line for each file, a summary of the bad ones, and the totals.
+/// Reads the output of Perl's `prove`: a line for each file, a summary of the bad ones, and the totals.
 ///
 /// With `-v` each file's TAP follows its line. Without it, only the diagnostics name tests, and only failed ones.
 /// A file is a test of its own if it was skipped as a whole, or has failed apart from its tests.
@@ -136,23 +136,23 @@ struct Prove: Runner {
           name: TAPLine("ok - " + name).flatMap { name.isEmpty ? nil : $0.name } ?? "",
           isTopLevel: line.indentation == 0, nextFile: files.count))
       isInDiagnostic = true
-      if name.isEmpty { add(detail: rest) }
-    } else if ["Looks like ", "Failed (TODO)", "Subtest: "].contains(where: comment.hasPrefix) {
+      if name.isEmpty { add(comment: rest) }
+    } else if ["Looks like ", "Failed (", "Subtest: "].contains(where: comment.hasPrefix) {
       isInDiagnostic = false
     } else if isInDiagnostic {
-      add(detail: comment)
+      add(comment: comment)
     }
   }
 
-  private mutating func add(detail: String) {
+  private mutating func add(comment: String) {
     let last: Int = diagnostics.count - 1
-    if diagnostics[last].path == nil, let place = detail.following("at "),
+    if diagnostics[last].path == nil, let place = comment.following("at "),
       let path = place.before(" line ")
     {
       diagnostics[last].path = path
       diagnostics[last].frames = [String(place.replacing(" line ", with: ":").dropLast())]
-    } else if !detail.isEmpty, diagnostics[last].details.count < Self.mostDetails {
-      diagnostics[last].details.append(detail)
+    } else if !comment.isEmpty, diagnostics[last].details.count < Self.mostDetails {
+      diagnostics[last].details.append(comment)
     }
   }
 

@@ -1,7 +1,7 @@
 import Determinism
 import Text
 
-/// Reads the output of RSpec's own formatters: the pending and failed examples, the totals, and a command for each failure.
+/// Reads RSpec's own formatters: the pending and failed examples, the totals, and a command for each failure.
 struct RSpec: Runner {
   /// The numbered report about a pending or failed example.
   private struct Report {
