@@ -1,5 +1,6 @@
 """The real runners of JavaScript, Ruby, PHP, Perl and the shell under `orrery test`, with five suites each."""
 import os
+import shutil
 from dataclasses import dataclass, field
 
 import pytest
@@ -74,9 +75,10 @@ JEST = Runner(
 
 def each_runner(test):
     """Runs a test for each runner, and skips those that are not installed."""
-    marks = {name: needs(name)(lambda: None).pytestmark for name in RUNNERS}
-    return pytest.mark.parametrize(
-        "runner", [pytest.param(runner, id=name, marks=marks[name]) for name, runner in RUNNERS.items()])(test)
+    cases = [
+        pytest.param(runner, id=name, marks=pytest.mark.skipif(not shutil.which(name), reason=f"not installed: {name}"))
+        for name, runner in RUNNERS.items()]
+    return pytest.mark.slow(pytest.mark.parametrize("runner", cases)(test))
 
 
 @each_runner
