@@ -85,7 +85,10 @@ struct ServerOptions: Sendable {
     planNodes()
     findFolder(named: folder, beside: scenario.fileName)
     if let value = scenario.clients.values(of: "workspace").first { try addWorkspace(value) }
-    try addSubstitution(of: scenario.clients.values(of: "substitute"))
+    // A variable or a field of a request may have that name too.
+    if scenario.clients.value[["substitute"]] != nil {
+      try addSubstitution(of: scenario.clients.values(of: "substitute"))
+    }
     addNamesAndPorts()
     try addMocks(at: options)
     try planSharing(at: options)
