@@ -135,7 +135,7 @@ def test_failures_without_names_are_no_passes_and_no_known_failure_hides_them(la
 
 def test_a_failure_behind_exit_code_0_is_a_finding_only_if_the_totals_bear_it_out(lab):
     shell(lab, "echo 'FAILED t.py::test_a - no'; echo '1 failed, 2 passed in 0.10s'", 1)
-    shell(lab, "echo 'FAILED t.py::test_a - no'; echo '3 passed in 0.10s'", 2)
+    shell(lab, "echo '<testcase name=\"a\"><failure/></testcase>' >fixture.xml; echo '3 passed in 0.10s'", 2)
 
 
 def test_skips_stand_in_the_headline_and_in_junit(lab):

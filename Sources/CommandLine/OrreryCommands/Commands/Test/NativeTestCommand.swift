@@ -1,19 +1,19 @@
 import OrreryLinux
 import OrreryRunners
 
-/// The command that runs the tests on the user's machine, with the options and variables that they have in a run.
+/// The command that runs the tests on the user's machine, and makes their runner name every test.
 struct NativeTestCommand {
   /// The user's command, with the options that make its runner name every test.
   let words: [String]
-  /// The variables of `--with` and of the runners; those of servers name `localhost`, which natively is the user's own.
+  /// The variables of the runners.
+  ///
+  /// Those of `--with` are left out: they name servers on `localhost`, which natively may be the user's real ones.
   let environment: EnvironmentChange
 
-  /// `given` has the variables of `--with`.
-  init(words: [String], with given: EnvironmentChange) {
-    let ofRunners: [String] = RunnerVariable.assignments(of: RunnerCommands.variables) {
-      given.value(of: $0) ?? StoredVariables.value(of: $0)
-    }
-    (self.words, environment) = (words, given.followed(by: EnvironmentChange(setting: ofRunners)))
+  init(words: [String]) {
+    let ofRunners: [String] = RunnerVariable.assignments(
+      of: RunnerCommands.variables, own: UserEnvironment.value)
+    (self.words, environment) = (words, EnvironmentChange(setting: ofRunners))
   }
 }
 

@@ -53,6 +53,7 @@ struct TestCommand {
   private func refuseContradictions() throws(CommandFailure) {
     let ofCampaigns: [String] = [
       "runs", "for", "seed", "seed-from", "jobs", "native-check", "part", "max-failures", "results",
+      "out",
       "resume", "baseline", "fail-on", "junit", "sarif", "output",
     ]
     guard context.arguments[.replay] != nil,

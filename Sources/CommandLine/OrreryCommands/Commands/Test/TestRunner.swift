@@ -46,7 +46,7 @@ struct TestRunner {
     let built: [String]? = try built()
     return Prepared(
       simulated: wrappers + (built ?? named),
-      native: NativeTestCommand(words: wrappers + named, with: environment),
+      native: NativeTestCommand(words: wrappers + named),
       isBuilt: built != nil && built != command.inner)
   }
 
