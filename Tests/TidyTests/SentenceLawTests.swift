@@ -17,6 +17,7 @@ struct SentenceLawTests {
   private static let exempt: [String: String] = [
     "ReleasedTestFinding.swift": "the results files of 0.5.0 and earlier have only sentences",
     "RESPDecoder.swift": "`kind` is a word of the user's message",
+    "PytestSession.swift": "`reason` is what pytest has printed about a skip",
     "CapsuleReplay.swift": "it only splits lines, for their layout",
     "StudySession+Keeping.swift": "it only joins lines, for their layout",
     "ErrorSurvey+Repairs.swift": "a `ScenarioError` has no field for the name that is unknown",

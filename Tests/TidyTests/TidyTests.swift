@@ -91,8 +91,12 @@ struct TidyTests {
     ])
     for file in Repository.sources where !exempt.contains(file.module) {
       let imports = file.code.lines.filter { $0.hasPrefix("package import ") }.map(String.init)
-      // It has nothing public, and no generic code touches it.
-      expectNone(imports.filter { $0 != "package import OrreryCapture" }, file)
+      // The first has nothing public, and no generic code touches it. Other files of Exploration import the second
+      // publicly, which counts for that whole module.
+      let harmless =
+        ["package import OrreryCapture"]
+        + (file.module == "Exploration" ? ["package import ProtocolKit"] : [])
+      expectNone(imports.filter { !harmless.contains($0) }, file)
     }
   }
 

@@ -1,6 +1,6 @@
 /// Decides whether a connection's plain text is known to hold no secret, so that its TLS keys may be published.
 ///
-/// Whoever has the keys can undo any encoding. So content that Orrery cannot decode counts as if it held a secret.
+/// A reader with the keys can undo any encoding. So content that Orrery cannot decode counts as if it held a secret.
 struct SecretSearch {
   /// The body of one HTTP message, joined from its chunks or frames.
   private struct Body {

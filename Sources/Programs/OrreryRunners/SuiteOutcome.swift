@@ -91,15 +91,15 @@ package struct SuiteOutcome {
     // A test that only the log names may be a case of a report under another spelling. So it counts only if the
     // log has more tests with its outcome than the reports have, as when a second runner has written no report.
     let passed: Int = totals.ran - totals.failed - totals.retried
-    let kinds: [(count: Int, has: (TestResult.Status) -> Bool)] = [
+    let kinds: [(count: Int, includes: (TestResult.Status) -> Bool)] = [
       (passed, { $0 == .passed }), (totals.skipped, { $0 == .skipped }),
       (totals.failed + totals.retried, { [.failed, .passedOnRetry, .undecided].contains($0) }),
     ]
     var own: [Entry] = unlinked.filter { $0.result.status == .unfinished }
     for kind in kinds {
-      let candidates: [Entry] = unlinked.filter { kind.has($0.result.status) }
-      let inLog: Int = max(kind.count, logged.count { kind.has($0.result.status) })
-      if inLog - reported.count(where: { kind.has($0.status) }) >= candidates.count {
+      let candidates: [Entry] = unlinked.filter { kind.includes($0.result.status) }
+      let inLog: Int = max(kind.count, logged.count { kind.includes($0.result.status) })
+      if inLog - reported.count(where: { kind.includes($0.status) }) >= candidates.count {
         own += candidates
       }
     }

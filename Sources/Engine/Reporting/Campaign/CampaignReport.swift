@@ -97,12 +97,7 @@ public enum CampaignReport {
       digest = Digest(resuming: result.digestSum).description
       virtual_ns = UInt64(max(0, result.virtualTime.count))
       (unknown, tests_run) = (result.unknown.count, review.testsRun)
-      let tables: [TestTable] = review.testTables
-      let unnamed: [TestTableReport.Unnamed] = tables.compactMap(TestTableReport.Unnamed.init)
-      let named: [TestTableReport.Test] = tables.flatMap { table in
-        table.tests.map { TestTableReport.Test($0, in: table) }
-      }
-      (tests, unnamed_tests) = (tables.isEmpty ? nil : named, unnamed.isEmpty ? nil : unnamed)
+      (tests, unnamed_tests) = TestTableReport.fields(of: review.testTables)
       findings = result.groups.map { group in
         Entry(
           signature: group.example.signature, property: group.example.property,

@@ -7,9 +7,9 @@ import Text
 /// By default it names only the failures; the JUnit reports that each task writes have the others.
 struct Gradle: Runner {
   /// What a test task has reported; its output may come in several parts, each under a header.
-  private struct Task {
-    /// The index in `outcomes` of each test's name; it is only looked up.
-    var places: [String: Int] = [:]
+  private struct TaskReport {
+    /// The index in `outcomes` of each test's name.
+    var indices: SortedMap<String, Int> = SortedMap()
     var outcomes: [TestResult.Status] = []
     var summary: TestCount?
     /// The tests that have begun and not ended, with their lines.
@@ -34,7 +34,7 @@ struct Gradle: Runner {
   private var margin: Int = 0
   /// The path of the task whose header came last, such as `:app:test`.
   private var current: String = ""
-  private var tasks: SortedMap<String, Task> = SortedMap()
+  private var tasks: SortedMap<String, TaskReport> = SortedMap()
   private var lastLine: Int = 0
 
   static func isStarted(by command: [String]) -> Bool { GradleCommand.runsTests(command) }
@@ -58,7 +58,7 @@ struct Gradle: Runner {
       let name: String = String(text.dropLast(verb.count)).trimmed
       read(verb, of: name, at: line.number, into: &transcript)
     } else if line.counts(["test", "tests"]), text.has(" completed, ") {
-      tasks[current, default: Task()].summary = TestCount(
+      tasks[current, default: TaskReport()].summary = TestCount(
         total: line.sum(before: ["test", "tests"]), skipped: line.sum(before: ["skipped"]),
         failed: line.sum(before: ["failed"]))
       lastLine = line.number
@@ -102,7 +102,7 @@ struct Gradle: Runner {
   ) {
     guard ["STARTED", "PASSED", "FAILED", "SKIPPED"].contains(verb) else { return }
     // Taking the task out of the map keeps its arrays from being copied for each test.
-    var task: Task = tasks[current] ?? Task()
+    var task: TaskReport = tasks[current] ?? TaskReport()
     tasks[current] = nil
     defer { (tasks[current], lastLine) = (task, line) }
     let test: TestID = TestID(name: name)
@@ -112,7 +112,7 @@ struct Gradle: Runner {
     }
     task.running.removeAll { $0.name == name }
     // Only the plugin that retries tests runs one again after it has failed.
-    let failure: Int? = task.places[name].flatMap { task.outcomes[$0] == .failed ? $0 : nil }
+    let failure: Int? = task.indices[name].flatMap { task.outcomes[$0] == .failed ? $0 : nil }
     let event: TestEvent =
       switch verb {
       case "FAILED": .failed(test, .sincePreviousResult)
@@ -121,7 +121,7 @@ struct Gradle: Runner {
       }
     transcript.emit(event)
     if let failure, verb != "SKIPPED" { return task.outcomes[failure] = event.status ?? .failed }
-    task.places[name] = task.outcomes.count
+    task.indices[name] = task.outcomes.count
     task.outcomes.append(event.status ?? .failed)
   }
 

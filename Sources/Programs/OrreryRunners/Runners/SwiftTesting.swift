@@ -25,10 +25,10 @@ struct SwiftTesting: Runner {
 
   /// The start of each test of the current run, with its line.
   private var starts: [(remark: Remark, line: Int)] = []
-  /// How many tests of each name have begun and not ended; it is only looked up.
-  private var running: [String: Int] = [:]
-  /// The names that have been counted as failed; it is only looked up.
-  private var failedNames: Set<String> = []
+  /// How many tests of each name have begun and not ended.
+  private var running: SortedMap<String, Int> = SortedMap()
+  /// The names that have been counted as failed.
+  private var failedNames: SortedMap<String, Bool> = SortedMap()
   private var outcomes: [TestResult.Status] = []
   private var trap: SwiftTrap?
   /// The latest line that is this runner's; zero outside a run.
@@ -74,7 +74,7 @@ struct SwiftTesting: Runner {
       .flatMap { isRunning($0.remark.test) ? $0 : nil }
   }
 
-  private func isRunning(_ test: TestID) -> Bool { running[test.name, default: 0] > 0 }
+  private func isRunning(_ test: TestID) -> Bool { running[test.name] ?? 0 > 0 }
 
   private mutating func read(_ remark: Remark, into transcript: inout Transcript) {
     let (test, text): (TestID, String) = (remark.test, remark.predicate)
@@ -107,12 +107,12 @@ struct SwiftTesting: Runner {
     let reason: FailureReason = FailureReason(message: rest.after(": ") ?? rest, frames: frames)
     transcript.emit(.explained(test, reason))
     // No result follows under `--quiet`, or if the issue is of a trait, a suite or a task that outlives its test.
-    guard !isRunning(test), !failedNames.contains(test.name) else { return }
+    guard !isRunning(test), !failedNames.contains(key: test.name) else { return }
     end(with: .failed(test, .unknown), in: &transcript)
   }
 
   private mutating func end(with event: TestEvent, in transcript: inout Transcript) {
-    if case .failed(let test, _) = event { failedNames.insert(test.name) }
+    if case .failed(let test, _) = event { failedNames[test.name] = true }
     outcomes.append(event.status ?? .failed)
     transcript.emit(event)
   }

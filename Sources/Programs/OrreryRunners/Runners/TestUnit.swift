@@ -105,7 +105,7 @@ struct TestUnit: Runner {
     }
     guard text.hasSuffix(")"), let (test, _, isReported) = running,
       let duration = text.split(separator: ": (", omittingEmptySubsequences: false).last,
-      Double(duration.dropLast()) != nil
+      duration.first?.isNumber == true, duration.dropLast().allSatisfy({ $0.isNumber || $0 == "." })
     else { return }
     running = nil
     if !isReported { transcript.emit(.passed(test)) }

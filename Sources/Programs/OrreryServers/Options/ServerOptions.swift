@@ -201,6 +201,13 @@ struct ServerOptions: Sendable {
       if let value = section.optional("checker") { try read(checker: value) }
       return
     }
+    try read(workload: name, in: &section, mappedBy: http)
+  }
+
+  /// Reads the options of the workload that drivers perform; `http` is its mapping to requests, if it has one.
+  private mutating func read(
+    workload name: StrictValue, in section: inout StrictObject, mappedBy http: StrictValue?
+  ) throws(ScenarioError) {
     var options = WorkloadOptions(ofDrivers: try name.choice(of: "workload"))
     let known = WorkloadOptions.known(to: options.workload) + [ValueSizes.option]
     try section.read(known.filter { !["recovery", "topology"].contains($0.name) }, into: &options)

@@ -2,7 +2,6 @@ import Determinism
 package import Exploration
 import ProtocolKit
 import Terminal
-import Text
 
 /// The table in words: a headline, and a row for each test or finding that fails.
 extension TestTable {
@@ -54,7 +53,9 @@ extension TestTable {
       return number > 0 ? "\(TextLayout.grouped(number)) \(words)" : nil
     }
     let reason: String =
-      skipReason.map { " (\"\(PrintableText($0.clipped(to: Self.longestReason)))\")" } ?? ""
+      skipReason.map {
+        " (\"\(TextLayout.truncated(PrintableText($0).description, to: Self.longestReason))\")"
+      } ?? ""
     let least: Int = suite?.runs == runs ? suite?.passed.least ?? 0 : 0
     let passes: String? =
       alwaysPassing.map { item($0, "always passes", "always pass", "passed") }

@@ -3,6 +3,13 @@ import ProtocolKit
 
 /// The table of a campaign's tests, as JSON shows it; scripts rely on these names.
 enum TestTableReport {
+  /// The named tests of some tables and their remainders; each is nil where the JSON leaves it out.
+  static func fields(of tables: [TestTable]) -> (named: [Test]?, unnamed: [Unnamed]?) {
+    let named: [Test] = tables.flatMap { table in table.tests.map { Test($0, in: table) } }
+    let unnamed: [Unnamed] = tables.compactMap(Unnamed.init)
+    return (tables.isEmpty ? nil : named, unnamed.isEmpty ? nil : unnamed)
+  }
+
   /// A test that its runner has named; a field that does not apply is absent.
   struct Test: Encodable {
     /// The number of runs with each outcome.

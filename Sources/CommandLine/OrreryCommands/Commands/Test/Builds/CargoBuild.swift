@@ -18,6 +18,16 @@ enum CargoBuild {
     return verb.flatMap { ["test", "t"].contains(words[$0]) ? $0 + 1 : nil }
   }
 
+  /// The variables that choose the runner of test programs: for the host in `cargo -vV`, and for each `--target`.
+  private static func runnerVariables(forVersion version: [String], options: [String]) -> [String] {
+    let targets: [String] =
+      version.filter { $0.hasPrefix("host: ") }.map { String($0.dropFirst(6)) }
+      + zip(options, options.dropFirst()).filter { $0.0 == "--target" }.map(\.1)
+    return targets.map {
+      "CARGO_TARGET_\(String($0.uppercased().map { "-.".contains($0) ? "_" : $0 }))_RUNNER"
+    }
+  }
+
   static func command(
     for words: [String], from start: Int, with environment: EnvironmentChange,
     in context: CommandContext
@@ -37,12 +47,7 @@ enum CargoBuild {
       "building the tests with cargo" + (isWhole ? "; doc tests are not run" : ""), in: context)
     let version: [String] = try NativeBuild.run(
       Array(words[..<(start - 1)]) + ["-vV"], with: environment)
-    let targets: [String] =
-      version.filter { $0.hasPrefix("host: ") }.map { String($0.dropFirst(6)) }
-      + zip(own, own.dropFirst()).filter { $0.0 == "--target" }.map(\.1)
-    let names: [String] = targets.map {
-      "CARGO_TARGET_\(String($0.uppercased().map { "-.".contains($0) ? "_" : $0 }))_RUNNER"
-    }
+    let names: [String] = runnerVariables(forVersion: version, options: own)
     return try RecordedTests.command(for: words, named: "cargo", with: environment) {
       (recorder: String) throws(CommandFailure) in
       // The variables override the project's own runner; the setting serves a target that only a file names.
