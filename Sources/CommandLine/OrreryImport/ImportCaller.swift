@@ -8,7 +8,7 @@ package struct ImportCaller {
   /// The column at which messages wrap, so that they fit 80 columns with their indentation.
   static let lineWidth: Int = 78
 
-  /// The subcommand that the user typed, such as `new` or `test`, with which errors begin.
+  /// The `orrery` subcommand that the user typed, such as `new` or `test`, which error messages name at their start.
   let verb: String
   /// Returns the bytes of the file at a path; the subcommand records the path, so that none of its outputs overwrites
   /// that file.

@@ -1,9 +1,12 @@
-/// Decides which runner wrote each line of a log, and so which events are real.
+/// Decides which test runner, such as pytest or `go test`, wrote each line of a log, to tell real test events from
+/// lookalikes that a test printed.
 ///
-/// Inside a recognised run only its runner's events count, since anything else was printed by a test. A run inside
-/// another one was printed too. Lines that belong to no run fall back on the grammars of all runners.
+/// Within the output of one recognised invocation of a runner, only that runner's events count, since anything else was
+/// printed by a test. An invocation inside another one was printed too. Lines outside all invocations fall back on the
+/// grammars of all runners.
 struct Attribution {
-  /// An event with its line and the index of the runner that read it.
+  /// A test event parsed from a log, such as a test passing, with its line number and the index in `Runners.all` of the
+  /// test runner whose format it matched.
   struct Reading {
     let runner: Int
     let line: Int
@@ -12,10 +15,13 @@ struct Attribution {
 
   private typealias OwnedRun = (runner: Int, run: Transcript.Run)
 
-  /// The real events, in the order of their lines.
+  /// The test events that a test runner really reported, without lookalikes that tests printed, in the order of the
+  /// log.
   private(set) var readings: [Reading] = []
 
-  /// Takes the finished transcripts of `Runners.all`, in that order.
+  /// Picks the real test events from the results of parsing one whole log in each test runner's format.
+  ///
+  /// `transcripts` has one result for each entry of `Runners.all`, in that order.
   init(of transcripts: [Transcript]) {
     let runs: [OwnedRun] = Self.outermostRuns(in: transcripts)
     let all: [Reading] = transcripts.enumerated().flatMap { runner, transcript in
@@ -36,7 +42,8 @@ struct Attribution {
     }
   }
 
-  /// The recognised runs that lie in no other, in the order of the log.
+  /// Returns the recognised invocations of test runners whose output does not lie within another's, in the order of the
+  /// log.
   private static func outermostRuns(in transcripts: [Transcript]) -> [OwnedRun] {
     let recognised: [OwnedRun] = transcripts.enumerated().flatMap { runner, transcript in
       transcript.runs.filter(\.isRecognised).map { (runner: runner, run: $0) }
@@ -53,7 +60,9 @@ struct Attribution {
     return outermost
   }
 
-  /// The runners to which a line may belong, given the latest run that began by then and the next one.
+  /// Returns the indices of the test runners that may have written a line of the log; empty if any may have.
+  ///
+  /// `latest` is the last invocation of a runner that began at or before the line, and `next` is the one after it.
   private static func owners(of line: Int, from latest: OwnedRun?, before next: OwnedRun?) -> [Int]
   {
     if let latest, line <= latest.run.last { return [latest.runner] }

@@ -1,6 +1,7 @@
 /// Recognises the commands of Gradle that run tests.
 package enum GradleCommand {
-  /// The options whose next word may look like a task.
+  /// The Gradle options that take a value as the next argument, which must not be mistaken for a task, as `test` in
+  /// `-x test`.
   private static let optionsWithValue: [String] = [
     "-x", "--exclude-task", "--tests", "-p", "--project-dir", "-I", "--init-script", "-g",
     "--gradle-user-home", "--task",
@@ -16,7 +17,8 @@ package enum GradleCommand {
       }
   }
 
-  /// Returns a command without what would undo its build, keep Gradle running, or hide the names of tests.
+  /// Returns a Gradle command line without the arguments that would discard already built outputs (`clean`), keep
+  /// Gradle running (`--daemon`) or hide the names of tests (`--quiet`).
   package static func keepingBuild(in command: [String]) -> [String] {
     let cleanings: [Int] = taskPlaces(in: command).filter { name(of: command[$0]) == "clean" }
     let unwanted: [String] = [

@@ -19,8 +19,8 @@ package struct ComposeImport {
     /// archive records no digests.
     var isUnpinned: Bool = false
 
-    /// Copies the image's `VOLUME` paths into a Compose service, and adds a warning to it if the image's pinned digest
-    /// could not be verified.
+    /// Copies the `VOLUME` paths of the container image that was found into the Compose service that uses it, and adds
+    /// a warning if the `@sha256:…` in the Compose file could not be verified.
     func apply(to service: inout ComposeService) {
       service.imageVolumes = image?.volumes
       guard isUnpinned else { return }

@@ -27,8 +27,8 @@ package struct ComposeScenario {
 
   package var roleCount: Int { servers.count }
   package var testName: String? { test?.name }
-  /// Whether no Compose service is the test, and the workload is the test commands that the servers ship for the
-  /// Antithesis testing platform.
+  /// Whether the workload consists of test commands that the services ship for the Antithesis testing platform ("test
+  /// templates"), because no Compose service runs tests itself.
   package var runsTemplatesOfRoles: Bool { test == nil && servers.contains(where: \.hasTemplates) }
 
   /// The Compose services that the simulation injects faults into, such as crashes.

@@ -42,7 +42,8 @@ struct ComposeService {
 
   /// Returns the name that a Compose service gets in Orrery's scenario file, such as `my-db` for `My.DB`.
   ///
-  /// It is in lower case, and gets the prefix `service-` if it would be reserved or not begin with a letter.
+  /// It is in lower case, and gets the prefix `service-` if it would not begin with a letter or would be a reserved
+  /// name, such as `all`, `client` or `localhost`.
   static func role(of name: String) -> String {
     let plain: String = String(
       name.lowercased().map { $0.isASCII && ($0.isLetter || $0.isNumber) || $0 == "_" ? $0 : "-" })

@@ -26,10 +26,11 @@ package struct ProductScenario: Sendable {
   /// The scenario file's JSON, with its `settings` object (of Kafka, PostgreSQL and so on) replaced by the equivalent
   /// simulator options.
   private(set) var document: JSON5Value
-  /// The command line's `name=value` arguments, in Orrery's own option names, that are yet to be applied to `document`.
+  /// The command line's `name=value` arguments, in Orrery's own option names, that are yet to be applied to the
+  /// scenario file's JSON.
   private(set) var overrides: [ScenarioSetting] = []
-  /// The command-line arguments in real software's own terms, such as Kafka's `acks=1`, whose effect `document` already
-  /// includes.
+  /// The command-line arguments in real software's own terms, such as Kafka's `acks=1`, that have already been
+  /// converted and written into the scenario file's JSON.
   private var applied: [ScenarioSetting] = []
   /// A message for each value that the user gave in two places, such as `postgresql.conf` and the scenario file, saying
   /// which one won.
@@ -100,7 +101,8 @@ package struct ProductScenario: Sendable {
     return override.failure("\(override.name) is not a modelled setting", hint: hint)
   }
 
-  /// Copies integer command-line arguments such as `system.roles.server=5` into `document` ahead of the others.
+  /// Writes integer command-line arguments, such as `system.roles.server=5` for five servers, into the scenario file's
+  /// JSON before the other arguments are applied.
   ///
   /// Converting real software's settings needs such counts, for example to size a quorum.
   private mutating func pinOverrides() {

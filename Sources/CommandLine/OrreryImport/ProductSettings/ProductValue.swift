@@ -93,7 +93,8 @@ package struct ProductValue: Sendable {
     return Nanoseconds(count * size)
   }
 
-  /// The spellings of each unit of time, with its length in nanoseconds.
+  /// The units that a duration such as `30s` may have in a configuration file, each as its spellings and its length in
+  /// nanoseconds.
   private static let units: [([String], Int64)] = [
     (["us"], 1_000), (["ms", "milli", "millis", "millisecond", "milliseconds"], 1_000_000),
     (["s", "sec", "secs", "second", "seconds"], 1_000_000_000),

@@ -52,8 +52,8 @@ package struct RealProduct: Sendable {
     return translation.entries
   }
 
-  /// Whether `name` is also the last part of a simulator option that is derived from a different setting of this
-  /// software.
+  /// Whether a setting of this software shares its name with an unrelated simulator option, one that is derived from a
+  /// different setting.
   ///
   /// For example, RabbitMQ has a setting `heartbeat`, but Orrery's `system.options.heartbeat` comes from its
   /// `net_ticktime`.

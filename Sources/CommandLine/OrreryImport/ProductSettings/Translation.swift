@@ -19,7 +19,7 @@ package struct Translation: Sendable {
   package struct Entry: Sendable {
     /// The setting's name, followed by its aliases.
     package let names: [String]
-    /// The value that applies, which may be the default; nil if the setting is unset.
+    /// The setting's effective value: the user's, or else the real software's default; nil if there is neither.
     package let value: ProductValue?
     /// The simulator options derived from this setting, each as a dotted path in the scenario file, such as
     /// `clients.acks`, with its value.

@@ -55,7 +55,9 @@ struct InstalledServer {
       || kind == .mysql && isMariaDB
   }
 
-  /// The server's name and version for messages; reading this property runs the server with `--version`.
+  /// The installed server's name and version for messages, such as `redis-server 7.2.4`.
+  ///
+  /// Reading this property runs the server with `--version`, except for RabbitMQ, whose version is taken from its path.
   var title: String {
     // RabbitMQ has no such option, and would start.
     let said: [UInt8] =

@@ -2,24 +2,28 @@ import OrreryPlatform
 import Terminal
 import Text
 
-/// A job of a GitHub workflow, with one combination of its matrix.
+/// A job of a GitHub Actions workflow, read for its service containers and its tests' environment variables.
+///
+/// If the job has a `strategy.matrix`, this is one combination of that matrix's values.
 struct WorkflowJob {
   typealias Variable = ServicesImport.Variable
   private typealias Job = (key: String, value: YAMLNode)
 
-  /// The value that both a service and the tests get in place of a GitHub secret that the service uses.
+  /// The dummy text that replaces a `${{ secrets.NAME }}` of a workflow's service container, both there and in the
+  /// tests' environment, so that the two agree.
   private static let placeholder: String = "placeholder"
 
   private let caller: ImportCaller
   private let root: YAMLNode
   private let job: YAMLNode
   private let name: String
-  /// The services that the user has chosen; if none, all are started.
+  /// The names of the job's service containers that the user asked to simulate; empty means all of them.
   private let chosenServices: [String]
-  /// The values of expressions such as `matrix.version`; if a name occurs twice, the first entry counts.
+  /// The names that can be resolved in the workflow's `${{ … }}` expressions, such as `matrix.version`, with their
+  /// values; if a name occurs twice, the first entry counts.
   private var known: [Variable] = []
 
-  /// Finds the job with services in a workflow.
+  /// Selects, from a parsed GitHub Actions workflow, the job whose service containers are to be simulated.
   ///
   /// Each of `choices` is the name of a job or of a service, or `KEY=VALUE` for the job's matrix.
   init(in root: YAMLNode, at path: String, choosing choices: [String], for caller: ImportCaller)
@@ -46,7 +50,11 @@ struct WorkflowJob {
     }
   }
 
-  /// Returns the job with a name, or else the likeliest one for tests, among those that have all the chosen services.
+  /// Returns the workflow job called `name`, or without a name the one that looks like the test job, such as
+  /// `unit-tests`.
+  ///
+  /// Only jobs that have all the service containers in `services` count. It throws if none fits or the choice is
+  /// ambiguous.
   private static func job(
     named name: String?, having services: [String], among jobs: [Job], at path: String,
     for caller: ImportCaller
@@ -82,8 +90,10 @@ struct WorkflowJob {
     return found
   }
 
-  /// Picks one combination of the matrix: the user's choices, the first value of each other key, and what `include`
-  /// adds to those.
+  /// Picks one value for each key of the job's `strategy.matrix`: the one that `choices` gives as `KEY=VALUE`, or else
+  /// the first.
+  ///
+  /// The matrix's `include` entries supply further keys.
   private mutating func chooseCombination(with choices: [String]) throws(CommandFailure) {
     let matrix: YAMLNode? = job["strategy"]?["matrix"]
     let pairs = { (node: YAMLNode, name: String) -> [Variable] in
@@ -110,7 +120,8 @@ struct WorkflowJob {
     known.removeAll { $0.text.contains("${{") }
   }
 
-  /// Records what the `${{ … }}` expressions for a service's secrets and published ports evaluate to.
+  /// Records the values of the `${{ … }}` expressions that concern one of the job's service containers: a dummy text
+  /// for each secret that it uses, and the host port for each port that it publishes.
   private mutating func addFacts(of service: YAMLNode, named name: String) {
     for value in service.values(named: name) {
       known += value.text.matches(of: /secrets\.[\w-]+/).map {
@@ -126,7 +137,9 @@ struct WorkflowJob {
 
   private func value(of name: String) -> String? { known.first { $0.name == name }?.text }
 
-  /// Replaces each `${{ … }}` in a text; returns nil if one is more than known names and literals joined by `||`.
+  /// Replaces each GitHub expression `${{ … }}` in a text by its value; returns nil if one cannot be evaluated.
+  ///
+  /// Only literals, names with a known value such as `matrix.version`, and `||` between those are supported.
   private func expanding(_ text: String) -> String? {
     var isKnown: Bool = true
     let result: String = text.replacing(/\$\{\{(.*?)\}\}/) { match -> String in
@@ -141,9 +154,10 @@ struct WorkflowJob {
     return isKnown ? result : nil
   }
 
-  /// Returns the variables for a test command: those of the steps that run it, then the job's, then the workflow's.
+  /// Returns the environment variables that the workflow gives the user's test command: from the steps that run that
+  /// command, then from the job, then from the workflow.
   ///
-  /// Notes name the variables that the tests do not get.
+  /// It prints notes that name the variables which the tests do not get.
   func environment(of command: [String]) -> [Variable] {
     let steps: [WorkflowStep] = (job["steps"]?.items ?? []).map { step in
       let script: String = step["run"]?.text ?? ""
@@ -184,7 +198,7 @@ struct WorkflowJob {
     caller.note("\(text): \(Set(names).sorted().joined(separator: ", "))\(advice)")
   }
 
-  /// Returns the chosen services as a Compose project.
+  /// Converts the job's service containers, or those of them that the user named, into an equivalent Compose project.
   func project() throws(CommandFailure) -> ComposeProject {
     var services: JSON5Value = .object(of: [])
     for (name, node) in job["services"]?.members ?? []
@@ -211,7 +225,8 @@ struct WorkflowJob {
       resolved: documents.resolved, written: documents.written, folder: folder, variableFiles: [])
   }
 
-  /// Converts a YAML value to JSON with its expressions replaced and its dollar signs escaped for Compose.
+  /// Converts a YAML value of the workflow to JSON for a Compose file, with each `${{ … }}` replaced by its value and
+  /// each `$` escaped as `$$`.
   private func converting(_ node: YAMLNode) throws(CommandFailure) -> JSON5Value {
     let unknown: YAMLNode? = node.scalars.first { expanding($0.value.text) == nil }
     if let value = unknown?.value.renamed("this value") {

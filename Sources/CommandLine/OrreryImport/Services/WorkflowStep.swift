@@ -1,21 +1,23 @@
-/// A step of a GitHub workflow's job, as far as it decides which variables a test command gets.
+/// One of the `steps` of a GitHub Actions job, reduced to what decides the environment of the user's test command: its
+/// `env` and its `run` script.
 struct WorkflowStep {
   /// The step's `env`.
   let variables: [(key: String, value: YAMLNode)]
-  /// The text of its `run`; empty for a step that uses an action.
+  /// The shell script under the step's `run` key; empty for a step that uses an action.
   let script: String
 
-  /// The names of the variables that the step hands to later steps, by writing them to `$GITHUB_ENV`.
+  /// The names of the environment variables that this GitHub Actions step sets for later steps, by writing them to
+  /// `$GITHUB_ENV`.
   var exportedNames: [String] {
     script.split(separator: "\n").filter { $0.contains("GITHUB_ENV") }.compactMap { line in
       line.firstMatch(of: /(?:echo|printf) +["']?([A-Za-z_]\w*)(?:=|<<)/).map { String($0.1) }
     }
   }
 
-  /// Returns the places of the steps that run a test command.
+  /// Returns the indices of the workflow steps whose scripts run the user's test command.
   ///
-  /// If several steps run its program, those count that have most of its words, so that `go test` does not get the
-  /// variables of `go build`.
+  /// If several steps run the same program, only those that share the most words with the command count, so that
+  /// `go test` does not get the variables of `go build`.
   static func places(running command: [String], among steps: [WorkflowStep]) -> [Int] {
     let chosen: [Int] = commands(in: command).flatMap { (words: [String]) -> [Int] in
       let likenesses: [Int?] = steps.map { $0.likeness(to: words) }
@@ -25,7 +27,8 @@ struct WorkflowStep {
     return steps.indices.filter(chosen.contains)
   }
 
-  /// The most words that a command of the step shares with a test command; nil if none runs the same program.
+  /// Returns how many words of the user's test command occur in the closest command of this step's script; nil if the
+  /// script does not run that program for a like purpose.
   private func likeness(to command: [String]) -> Int? {
     let program: String = command[0].fileName
     let rivals: [[String]] = Self.commands(inScript: script).filter { words in
@@ -36,7 +39,8 @@ struct WorkflowStep {
     return rivals.map { words in command.count(where: words.contains) }.max()
   }
 
-  /// What a test command runs: itself, or what it gives to a shell or to Python.
+  /// Unwraps a command line into the commands that it runs: those in the script of `sh -c '…'`, `pytest` for
+  /// `python -m pytest`, or else the command itself.
   private static func commands(in command: [String]) -> [[String]] {
     guard command[0].fileName.wholeMatch(of: /(?:ba|da|z)?sh|python[\d.]*/) != nil,
       let start = command.indices.dropFirst().first(where: {
@@ -47,7 +51,9 @@ struct WorkflowStep {
     return isScript ? commands(inScript: command[start]) : [Array(command[start...])]
   }
 
-  /// Splits the text for a shell into commands and words, roughly, since they are only compared.
+  /// Splits a shell script into commands, each a list of words.
+  ///
+  /// The split is rough, since the words are only compared with the user's test command and never run.
   private static func commands(inScript script: String) -> [[String]] {
     let lines: [Substring] = script.replacing("\\\n", with: " ").split { "\n;&|".contains($0) }
     return lines.map { line in

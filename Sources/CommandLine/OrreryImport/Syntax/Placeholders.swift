@@ -15,8 +15,8 @@ struct Placeholders {
     case kubernetes
   }
 
-  /// The most `${NAME}` references that are expanded for one value, so that variables which refer to each other do not
-  /// loop for ever.
+  /// The most `${NAME}` references that are expanded for one configuration value, so that variables which refer to each
+  /// other cannot cause an endless expansion.
   private static let mostReferences: Int = 64
   /// The size at which a value stops expanding, since references to references can grow exponentially.
   private static let mostBytes: Int = 1 << 16
@@ -25,7 +25,8 @@ struct Placeholders {
   private(set) var used: Set<String> = []
   private let style: Style
   private var variables: [String: String] = [:]
-  /// How many more references may be expanded in the current value.
+  /// How many more `${NAME}` references may be expanded in the current configuration value, so that circular references
+  /// end.
   private var budget: Int = 0
 
   /// Creates a resolver for some variables, of which later ones replace earlier ones.
@@ -95,7 +96,8 @@ struct Placeholders {
     return (lookUp(name)?[...] ?? fallback).map { expanded($0) }
   }
 
-  /// Returns a variable's value, adds its name to `used`, and counts one expansion against `mostReferences`.
+  /// Returns a variable's value, or nil if it is undefined; also records the name as referred to, and counts the lookup
+  /// against the limit on expansions.
   private mutating func lookUp(_ name: Substring) -> String? {
     budget -= 1
     used.insert(String(name).normalizedName)

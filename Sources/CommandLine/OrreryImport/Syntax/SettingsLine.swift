@@ -45,7 +45,8 @@ extension Substring {
     return (name, isSeparated ? rest.dropFirst().withoutBlanks : rest)
   }
 
-  /// The text between the quotes if this value is quoted, or else the text before a `#`; nil if a quote stays open.
+  /// This text read as the value in a configuration file's line: what is between its quotes if it is quoted, or else
+  /// what precedes a `#` comment; nil if a quote stays open.
   var scalar: Substring? {
     guard let quote = first, quote == "'" || quote == "\"" else {
       return prefix { $0 != "#" }.withoutBlanks

@@ -2,8 +2,8 @@ import Text
 
 /// Reads YAML's block and flow styles, documents, anchors and merge keys.
 ///
-/// It accepts more than YAML does, since Flink's old `flink-conf.yaml` and templates only resemble it: in a
-/// mapping, a line without a key counts as a name and a value, so that it is listed and not lost.
+/// It accepts more than YAML does, since Flink's old `flink-conf.yaml` and templates only resemble it. In a mapping, a
+/// line without a key counts as a name and a value, so that it can be reported to the user and is not silently dropped.
 struct YAMLParser {
   private typealias Member = (key: String, value: YAMLNode)
 

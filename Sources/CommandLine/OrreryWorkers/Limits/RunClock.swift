@@ -10,9 +10,10 @@ struct RunClock {
   /// A sample reads the state of every thread of a cluster, so samples are rare enough that most runs end before the
   /// first one.
   private static let samplesPerLimit: Double = 20
-  /// The longest time between two samples, which bounds by how much a run can overshoot a long limit.
+  /// The most seconds between two samples of the timed processes' activity, which bounds by how much a run can
+  /// overshoot a long time limit.
   private static let longestInterval: TimeInterval = 1
-  /// The fraction of the time spent waiting for the disk that counts towards the limit.
+  /// The fraction of a run's waits for the disk that counts towards its time limit.
   ///
   /// A slow disk is not the run's fault, but an endless wait must end too.
   private static let shareOfDisk: Double = 0.1
@@ -26,9 +27,11 @@ struct RunClock {
     (self.limit, sampledAt) = (limit, now)
   }
 
-  /// Advances the clock to `now`, and returns whether the run has exceeded its limit.
+  /// Advances this stopwatch to the real time `now`, in seconds, and returns whether the run has exceeded its time
+  /// limit.
   ///
-  /// `read` samples the processes. Where it returns nil, as on a system without such data, all real time counts.
+  /// `read` samples the CPU time and state of the timed processes. Where it returns nil, as on a system without such
+  /// data, all real time counts.
   mutating func isOver(at now: TimeInterval, reading read: () -> ProcessActivity?) -> Bool {
     let interval: TimeInterval = min(limit / Self.samplesPerLimit, Self.longestInterval)
     guard now - sampledAt >= interval else { return seconds > limit }

@@ -19,7 +19,7 @@ package struct WatchedWork {
     case interrupted
   }
 
-  /// Carries the result from the working thread to the waiting thread.
+  /// A locked slot in which the thread that runs a computation leaves its result for the thread that waits for it.
   private final class Box<Result: Sendable>: Sendable {
     let result = Mutex<Result?>(nil)
   }
@@ -31,9 +31,9 @@ package struct WatchedWork {
   ///
   /// It cannot be used again after its work was abandoned.
   let thread: WorkThread
-  /// The limit on the real time of the work.
+  /// The wall-clock time after which the computation is abandoned; nil for no limit.
   private let seconds: TimeInterval?
-  /// The limit on the resident memory of the whole process.
+  /// The resident memory of the whole process, in bytes, above which the computation is abandoned.
   private let bytes: Int
   /// The limit on the time of the work as a `RunClock` measures it, which leaves out waiting for a processor.
   private let workSeconds: TimeInterval?

@@ -4,18 +4,19 @@ package import Terminal
 
 /// The limits on time and memory that bind every phase of a command: set-up, runs and reporting.
 package struct WorkLimits: Sendable {
-  /// For how many seconds after the deadline or a signal a command may still save and print what it has.
+  /// For how many seconds a command may still save and print its results after a signal, or after the time given with
+  /// `--for` is over.
   package static let grace: TimeInterval = 2
-  /// The least time limit for work other than a run, such as reading a scenario or explaining a failure, which a short
-  /// `--run-timeout` is not meant to cut off.
+  /// The floor on the time limit for work other than a simulated run, such as reading a scenario file or explaining a
+  /// failure, so that a short `--run-timeout` does not cut that work off.
   private static let leastSecondsOfStep: TimeInterval = 5
-  /// The default of `--run-timeout`.
+  /// The default of `--run-timeout`, the real time that one simulated run may take.
   ///
   /// A lower one would end hung runs sooner, and cut off more runs that are only slow.
   private static let defaultSecondsOfRun: TimeInterval = 120
   /// The default of `--run-memory`, which ends a run that allocates without bound before it exhausts the machine.
   private static let defaultBytesOfRun: Int = 4 << 30
-  /// A thread that has finished its last work, and that `watch` can therefore use again.
+  /// A spare thread, left from the last computation that finished within its limits, which is reused for the next one.
   private static let idleThread: Mutex<WorkThread?> = Mutex(nil)
 
   /// The time at which the duration given with `--for` is over; nil without that option.
@@ -31,18 +32,20 @@ package struct WorkLimits: Sendable {
     self.runMemory = runMemory
   }
 
-  /// How long a worker may take for one run, in seconds of a `RunClock`.
+  /// The real seconds that a worker process may spend on one simulated run, not counting waits for a processor.
   var secondsOfRun: TimeInterval { runTimeout ?? Self.defaultSecondsOfRun }
-  /// How many bytes of memory a worker may hold.
+  /// The most resident memory, in bytes, that a worker process may hold during a simulated run.
   package var bytesOfRun: Int { runMemory ?? Self.defaultBytesOfRun }
 
   /// Whether the deadline has passed or a signal has arrived, so that no further work should begin.
   package var isOver: Bool { Interrupt.isRequested || deadline.map { Date() >= $0 } ?? false }
 
-  /// The seconds until the grace period after the deadline ends; nil without a deadline.
+  /// The seconds until work under way must be abandoned, which is a short grace period after the time given with
+  /// `--for` is over; nil without that option.
   package var secondsLeft: TimeInterval? { deadline.map { $0.timeIntervalSinceNow + Self.grace } }
 
-  /// Whether even the grace period after the deadline has ended, so that work under way must be abandoned.
+  /// Whether the time given with `--for` and the short grace period after it are both over, so that work under way must
+  /// be abandoned.
   var isGraceOver: Bool { secondsLeft.map { $0 <= 0 } ?? false }
 
   /// Returns the error for work that was abandoned at a signal or the deadline.
@@ -54,9 +57,10 @@ package struct WorkLimits: Sendable {
         "\(Program.name): gave up \(work): the time of --for is over\n", code: .inconclusive)
   }
 
-  /// Runs `work` in this process, and throws if it exceeds a limit of time or memory, or a signal arrives.
+  /// Runs `work` on another thread of this process, and throws if it exceeds a limit of time or memory, or a signal
+  /// arrives.
   ///
-  /// `name` names the work in that error.
+  /// `name` describes the work in the error's message, "gave up NAME".
   package func watch<Value: Sendable>(
     _ name: String, work: @escaping @Sendable () -> Result<Value, CommandFailure>
   ) throws(CommandFailure) -> Value {
@@ -82,6 +86,7 @@ package struct WorkLimits: Sendable {
 }
 
 extension CommandFailure {
-  /// Whether this error says that work was abandoned at a limit or a signal, so that earlier results still count.
+  /// Whether this error means that work was abandoned at a time or memory limit or at a signal, so that the results
+  /// from before it are still valid.
   package var isCutOff: Bool { [.inconclusive, .interrupted, .terminated].contains(code) }
 }

@@ -4,22 +4,26 @@ import Terminal
 
 /// A message about a run of external programs, which a worker sends to its parent as one line on stderr.
 package enum Heartbeat {
-  /// A progress report: the virtual time that the run has reached, and a text for the status line.
+  /// A simulated run's progress: the virtual time that it has reached, and a text for the terminal's status line.
   case progress(ClusterFeed.Status)
   /// The named thread of an external program is using most of the processor.
   case busy(thread: String)
-  /// The worker is making the run again from its start, so the run's time limit starts again too.
+  /// The worker process is repeating the current simulated run from its start, so the parent should restart that run's
+  /// timeout.
   case restart
-  /// A run that began at a snapshot has differed from the same run made from the start.
+  /// A simulated run that was resumed from a snapshot gave another result than the same run executed from the
+  /// beginning.
   case snapshotMismatch
 
   private static let progressPrefix: String = "orrery-progress "
   private static let busyPrefix: String = "orrery-busy "
   private static let restartLine: String = "orrery-restart"
   private static let snapshotMismatchLine: String = "orrery-wrong-branch"
-  /// The time between two reports: short enough for a status line that looks alive, and too long to slow a run.
+  /// The time between a worker process's progress reports: short enough for a status line that looks alive, and long
+  /// enough not to slow a run.
   private static let intervalMicroseconds: UInt32 = 500_000
-  /// The reporting thread only formats a line, so a small stack is enough.
+  /// The stack size of the thread that sends progress reports, which can be small since that thread only formats a
+  /// line.
   private static let stackBytes: Int = 1 << 20
 
   /// Starts the thread that reports the progress which runs post to `feed`.
@@ -55,7 +59,7 @@ package enum Heartbeat {
     }
   }
 
-  /// The message as a line without its line break.
+  /// This message encoded as the line that a worker process writes to stderr, without the line break.
   ///
   /// Control characters in its text are escaped.
   var line: String {

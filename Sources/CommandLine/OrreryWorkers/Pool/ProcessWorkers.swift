@@ -12,44 +12,53 @@ package import Terminal
 /// The pool reports a worker's death only if the system under test caused it. After any other loss of a process it
 /// starts a new one under the same worker number, which callers do not notice; `WorkerLoss` tells the cases apart.
 package struct ProcessWorkers: WorkerPool {
-  /// What `wait` does once a signal has arrived or the command's deadline has passed.
+  /// How waiting for the worker processes ends once a signal has arrived or the time given with `--for` is over.
   package enum Interruption {
-    /// `wait` keeps waiting, because the caller is a campaign that stops the pool itself and accepts runs without a
-    /// verdict.
+    /// The pool keeps waiting for its workers despite a signal or an expired deadline.
+    ///
+    /// This suits a search over many seeds, which stops the pool itself and accepts runs that end without a pass or a
+    /// fail.
     case ignored
-    /// `wait` throws: at once after a signal, and otherwise when the grace period after the deadline ends.
+    /// Waiting for the workers throws: at once after a signal, or a short grace period after the command's deadline.
     case thrown
-    /// `wait` throws after one more grace period, in which the caller can save what it has achieved.
+    /// Waiting for the workers throws only a short grace period after the pool notices a signal or an expired deadline,
+    /// so that the caller can save its results first.
     case deferred
   }
 
   private struct Worker {
-    /// The number by which callers know the worker; it stays the same when the process is replaced.
+    /// The ID by which the pool's callers address this worker; it stays the same when the worker's process is replaced.
     let number: Int
-    /// The number of the worker's current process in the `ChildPool`.
+    /// The ID of this worker's current child process among those that the pool polls; it changes when the process is
+    /// replaced.
     let child: Int
-    /// The requests that the worker has not answered yet.
+    /// The requests, such as to simulate one seed, that were sent to this worker process and are not yet answered,
+    /// oldest first.
     ///
     /// It is working on the first one.
     var questions: [Question] = []
     var isDismissed: Bool = false
-    /// The part of the next answer that has arrived so far.
+    /// The JSON text of the worker process's next reply, as far as it has been read from its stdout.
     var partialAnswer: String = ""
-    /// Collects the crash report if the process traps.
+    /// Collects the Swift runtime's crash report from the worker process's stderr.
     ///
-    /// Printing each report would bury a campaign's own output.
+    /// The report is not printed, since in a search over many seeds such reports would bury the command's own output.
     var backtrace: Backtrace = Backtrace()
     /// Measures the time spent on the current request; nil until the pool first checks the limits for it.
     var clock: RunClock?
-    /// The limit for which the pool has killed the process, if it has.
+    /// The limit, on time or on memory, for which the pool has killed this worker's process; nil if it has not.
     var exceededLimit: WorkerLoss?
-    /// Whether the current request is being sent for the second time, after the worker's previous process died.
+    /// Whether the request that this worker is working on was sent a second time, because its previous process was
+    /// killed from outside.
     var isRetrying: Bool = false
-    /// The progress that the worker has last reported for its current run.
+    /// The virtual time and status text that this worker process last reported for its current simulated run; nil
+    /// before the first report.
     var status: ClusterFeed.Status?
-    /// The thread that the worker has last reported as using most of the processor in its current run.
+    /// The name of the simulated program's thread that uses the most CPU in the current run, as the worker process last
+    /// reported it, for the message after a timeout.
     var busyThread: String?
-    /// The time of the worker's last answer, on the pool's clock `waited`.
+    /// When this worker last answered a request, as the total seconds that the pool had spent waiting for workers by
+    /// then.
     var answeredAt: TimeInterval = 0
   }
 
@@ -59,7 +68,7 @@ package struct ProcessWorkers: WorkerPool {
   ///
   /// Checking after every answer would slow fast runs.
   private static let limitCheckInterval: TimeInterval = 0.05
-  /// The most seconds that one poll of the workers adds to the pool's clock `waited`.
+  /// The most seconds that one poll of the worker processes may count towards their time limits.
   ///
   /// A longer poll means that the machine was suspended meanwhile.
   private static let longestCountedPoll: TimeInterval = 1
@@ -71,7 +80,8 @@ package struct ProcessWorkers: WorkerPool {
 
   /// Called when a worker reports that a run from a snapshot differed from the same run made from the start.
   package var onSnapshotMismatch: () -> Void = {}
-  /// Called when the pool is stopped, with the request that has been waiting longest for its answer.
+  /// Called when the pool is stopped with work outstanding, with the current request of the worker process that has
+  /// gone longest without answering.
   package var onUnfinished: (Question) -> Void = { _ in }
 
   private let setup: WorkerSetup
@@ -84,12 +94,14 @@ package struct ProcessWorkers: WorkerPool {
   ///
   /// It leaves out the time for which the machine was suspended, so that closing a laptop makes no run time out.
   private var waited: TimeInterval = 0
-  /// When the pool first saw a signal or that the deadline had passed, on its clock `waited`.
+  /// When the pool first noticed a signal or an expired deadline, as the total seconds that it had spent waiting for
+  /// workers by then; nil before that.
   private var interruptedAt: TimeInterval?
-  /// When the pool last checked the time and memory of its workers, on its clock `waited`.
+  /// When the pool last checked its workers' time and memory, as the total seconds that it had spent waiting for them
+  /// by then.
   private var limitsCheckedAt: TimeInterval = 0
 
-  /// Creates a pool without workers; `start` adds them.
+  /// Creates an empty pool; each call of `start()` then launches one worker process.
   package init(setup: WorkerSetup, surroundings: Surroundings, interruption: Interruption) {
     self.setup = setup
     self.surroundings = surroundings
@@ -97,7 +109,7 @@ package struct ProcessWorkers: WorkerPool {
     setenv("SWIFT_BACKTRACE", Backtrace.setting, 1)
   }
 
-  /// The busy worker whose last answer is the oldest.
+  /// Of the workers with unanswered requests, the one that has gone longest without answering; nil if all are idle.
   private var slowest: Worker? {
     workers.filter { !$0.questions.isEmpty }.min { $0.answeredAt < $1.answeredAt }
   }
@@ -161,7 +173,8 @@ package struct ProcessWorkers: WorkerPool {
     }
   }
 
-  /// Handles a line of a worker's stdout, and returns an event if that line completes an answer.
+  /// Collects a line of a worker process's stdout; at the empty line that ends a reply, returns the decoded reply as an
+  /// event, and otherwise nil.
   private mutating func readOutput(
     _ line: String, of child: Int
   ) throws(CommandFailure) -> WorkerEvent? {
@@ -189,7 +202,8 @@ package struct ProcessWorkers: WorkerPool {
     return .answered(worker: workers[index].number, answer)
   }
 
-  /// Handles a line of a worker's stderr: a heartbeat, a part of a crash report, or output to pass on to the user.
+  /// Handles a line of a worker process's stderr: a status message for the pool, part of a crash report, or output to
+  /// pass on to the user.
   private mutating func readError(_ line: String, of child: Int) {
     guard let index = workers.firstIndex(where: { $0.child == child }) else { return }
     switch Heartbeat(line: line) {
@@ -214,7 +228,10 @@ package struct ProcessWorkers: WorkerPool {
     setup.progressFeed.post(ClusterFeed.Status(time: status.time, text: text))
   }
 
-  /// Handles the exit of a worker's process, and returns the events that the caller is to see of it.
+  /// Handles the exit of a worker's process, and returns what to tell the pool's caller: that the worker has left, that
+  /// the system under test killed it, or that its run has no result.
+  ///
+  /// The result is empty if the process was replaced and its requests were sent again.
   private mutating func handleExit(
     _ exit: ChildExit, of child: Int
   ) throws(CommandFailure) -> [WorkerEvent] {
@@ -250,7 +267,8 @@ package struct ProcessWorkers: WorkerPool {
     return [.answered(worker: worker.number, .outcome(outcome))]
   }
 
-  /// Gives a worker a new process under its old number, and sends that process the unanswered requests.
+  /// Starts a replacement for a worker's dead process, keeping the ID by which callers address the worker, and sends it
+  /// the requests in `questions`.
   private mutating func replace(_ worker: Worker, asking questions: [Question], isRetrying: Bool)
     throws(CommandFailure)
   {

@@ -6,20 +6,24 @@ import Simulation
 package import Supervisor
 import Terminal
 
-/// Answers a worker process's requests for runs of real servers by forking the runs from snapshots, to save their boot.
+/// Speeds up a worker process's simulated runs of real servers by forking them from snapshots, which skips the servers'
+/// boot.
 ///
-/// A forked run (a branch) that differed from the same run made from the start would go unnoticed. So every branch that
-/// finds a violation, and a sample of the others, is compared with such a run. The shrinker makes that comparison
-/// itself, for its result.
+/// A forked run that differed from the same run executed from the beginning would go unnoticed. So every forked run
+/// that finds a bug, and a sample of the others, is compared with such a run. The shrinker, which minimizes a failing
+/// run, makes that comparison itself for its result.
 package final class SnapshotWorker: @unchecked Sendable {
-  /// The snapshots of one run, from which variations of that run are forked, such as reruns without some fault.
+  /// The snapshots taken during one simulated run, from which variations of it are forked, such as the same run without
+  /// one injected fault.
   private struct Reruns {
     let scenario: Int
     let seed: UInt64
-    /// The outcome of the unmodified run, made from the start.
+    /// The result of the simulated run without any variation, executed without snapshots; an unvaried fork must
+    /// reproduce it.
     let original: Outcome
     let brancher: Brancher
-    /// The number of requests that have been answered from these snapshots.
+    /// How many requests for variations of the simulated run have been served from its snapshots; at each power of two,
+    /// the snapshots are verified again.
     var answerCount: Int = 0
 
     func outcome(of rerun: Rerun, fromBoot: Bool = false) -> Outcome? {
@@ -34,25 +38,28 @@ package final class SnapshotWorker: @unchecked Sendable {
 
   /// The value of `ORRERY_SNAPSHOTS`: `off` disables snapshots, and `log` prints a line for each restore.
   private static let setting: String? = ProcessInfo.processInfo.environment["ORRERY_SNAPSHOTS"]
-  /// The ordinal of a scenario's first run from a snapshot that is checked against the same run made from the start.
+  /// Which of the runs forked from snapshots, counting from 1, is the first to be verified by repeating it without a
+  /// snapshot.
   ///
-  /// It comes early, so that even a short campaign has a check.
+  /// It comes early, so that even a short search for bugs includes such a check.
   private static let firstSample: Int = 2
-  /// The number of runs from snapshots between two checks against a run made from the start.
+  /// One in about this many runs forked from snapshots is verified by repeating it without a snapshot.
   ///
-  /// Each check costs a whole run, with its boot.
+  /// Each such check costs a whole run, including the servers' boot.
   private static let sampleInterval: Int = 50
   /// The reason reported when a run has no verdict because its results from a snapshot and from the start differed.
   private static let mismatchReason: String =
     "the run differed when it began at a snapshot; set ORRERY_SNAPSHOTS=off"
 
   private let scenarios: [any WorkerScenario]
-  /// Whether the scenarios are tests of one cluster, so that they share the snapshots of its boots and one countdown to
-  /// the next check.
+  /// Whether the worker's scenarios are different tests against one cluster of servers, so that they share the
+  /// snapshots taken after its boot.
+  ///
+  /// They then also share the count that decides which run is next verified without a snapshot.
   private let sharesBoots: Bool
   private let progressFeed: ClusterFeed
-  /// Forks from snapshots the runs that a campaign or the shrinker requests, each of which a `Question` describes in
-  /// full.
+  /// The engine that forks simulated runs from snapshots for a search over many seeds or for the minimization of a
+  /// failing run; each request describes its run in full.
   private lazy var runs: Brancher = makeBrancher { [scenarios] text, context in
     guard let question = StableJSON.read(text, as: Question.self) else {
       preconditionFailure("this process has encoded the question")
@@ -60,19 +67,22 @@ package final class SnapshotWorker: @unchecked Sendable {
     scenarios[question.scenario].adoptNodeNames()
     return scenarios[question.scenario].underTest(in: context).answer(question).outcome
   }
-  /// The snapshots of the run whose reruns were last asked for.
+  /// The snapshots of the simulated run whose variations, such as leaving out a fault, were requested most recently.
   private var reruns: Reruns?
-  /// For each scenario, the number of runs from snapshots until the next is checked against a run from the start.
+  /// For each scenario that the worker has loaded, how many more runs are forked from snapshots until one is verified
+  /// by repeating it without a snapshot.
   private var countdowns: [Int]
   private var lastBoot: (scenario: Int, number: UInt64)?
-  /// Whether no run from a snapshot has differed from its run from the start; once false, snapshots are not used.
+  /// Whether every run forked from a snapshot has matched its repetition without one, where that was checked; once
+  /// false, snapshots are not used.
   private var isTrusted: Bool = true
   /// The reasons for running without a snapshot that have been printed, so that each is printed once.
   private var printedReasons: [String] = []
 
-  /// Creates the snapshot logic of a worker.
+  /// Creates the part of a worker process that forks simulated runs of `scenarios` from snapshots.
   ///
-  /// Each process forked from a snapshot reports the progress that it finds in `progressFeed`.
+  /// `sharesBoots` says that all scenarios test one cluster, and so can share the snapshots taken after its boot. Each
+  /// forked process reports the progress that its run posts to `progressFeed`.
   package init(_ scenarios: [any WorkerScenario], sharesBoots: Bool, progressFeed: ClusterFeed) {
     precondition(!scenarios.isEmpty, "a worker has a scenario")
     self.scenarios = scenarios
@@ -81,7 +91,8 @@ package final class SnapshotWorker: @unchecked Sendable {
     countdowns = scenarios.map { _ in Self.firstSample }
   }
 
-  /// Answers a request with runs from snapshots, or returns nil if the caller has to make the runs from the start.
+  /// Serves a request from the parent process, such as to simulate one seed, by forking runs from snapshots; returns
+  /// nil if the caller must run them without snapshots.
   package func answer(_ question: Question) -> Answer? {
     guard scenarios[question.scenario].runsServers, isTrusted else { return nil }
     let experiment: Experiment = scenarios[question.scenario].experiment
@@ -105,7 +116,7 @@ package final class SnapshotWorker: @unchecked Sendable {
     }
   }
 
-  /// Makes a campaign's run from a snapshot, and repeats it from the start if it finds a violation or is due for a spot
+  /// Simulates one seed from a snapshot, and repeats the run without a snapshot if it finds a bug or is due for a spot
   /// check.
   private func checkedOutcome(of question: Question) -> Outcome? {
     let (text, isBranch) = runs.answer(StableJSON.line(question), takesSnapshots: false)
@@ -124,10 +135,11 @@ package final class SnapshotWorker: @unchecked Sendable {
       unfinishedIn: original.scenario, seed: original.seed, because: Self.mismatchReason)
   }
 
-  /// Counts a run from a snapshot, and returns whether it is to be checked against a run from the start.
+  /// Counts a run that was forked from a snapshot, and returns whether it is due to be verified by repeating it without
+  /// one.
   ///
-  /// If the run that is due is the first from its boot's snapshot, the next run is checked instead. Only a later run
-  /// can show that an earlier one has left state behind.
+  /// If the run that is due is the first forked from its snapshot of the booted servers, the next run is checked
+  /// instead. Only a later run can show that an earlier one has left state behind.
   private func isSampled(_ question: Question) -> Bool {
     let scenario: Int = sharesBoots ? 0 : question.scenario
     let boot: (Int, UInt64) = (scenario, question.seed / scenarios[scenario].experiment.runsPerBoot)
@@ -139,8 +151,10 @@ package final class SnapshotWorker: @unchecked Sendable {
     return true
   }
 
-  /// Compares a run from a snapshot with the same run from the start, and returns whether snapshots can still be
-  /// trusted.
+  /// Compares the result of a run forked from a snapshot with that of the same run without one, and returns whether
+  /// snapshots can still be trusted.
+  ///
+  /// A mismatch is reported to the parent process, and turns snapshots off for this worker.
   private func agrees(_ branch: Outcome?, with original: Outcome) -> Bool {
     if ReplayObstacle(between: original, and: branch) != nil {
       isTrusted = false
@@ -152,11 +166,11 @@ package final class SnapshotWorker: @unchecked Sendable {
     return isTrusted
   }
 
-  /// Calls `work` with an experiment whose reruns are forked from snapshots; returns nil if such a fork cannot
-  /// reproduce the original run.
+  /// Calls `work` with a means to fork variations of one simulated run from its snapshots; returns nil if a fork
+  /// without any variation does not reproduce that run.
   ///
-  /// The unmodified run is checked first, through all of its snapshots. It is checked again from the boot after the
-  /// 1st, 2nd, 4th and 8th answer, and so on, which shows whether the forks have left state behind.
+  /// The unvaried run is checked first, through all of its snapshots. It is checked again from the servers' boot after
+  /// the 1st, 2nd, 4th and 8th request, and so on, which shows whether the forks have left state behind.
   private func rerunning(
     _ question: Question, original: @autoclosure () -> Outcome, work: (Experiment) -> Answer
   ) -> Answer? {

@@ -3,9 +3,10 @@ import OrreryPlatform
 import Reporting
 package import Terminal
 
-/// The reason for which a worker process ended in the middle of a run.
+/// The reason for which a worker process ended in the middle of a simulated run.
 ///
-/// It decides whether the run is retried, is a finding of the system under test, or stays without a verdict.
+/// It decides whether the run is retried, is reported as a bug of the system under test, or counts as neither passed
+/// nor failed.
 package enum WorkerLoss {
   /// Orrery killed the process because the run exceeded its time limit.
   case outOfTime
@@ -16,7 +17,8 @@ package enum WorkerLoss {
   /// Another process killed it, or the kernel did for lack of memory.
   case killed(signal: Int32)
 
-  /// Classifies a death by its signal, as a crash or as a kill from outside.
+  /// Classifies a worker process's death by its signal: as a crash for SIGSEGV, SIGABRT and the like, and otherwise as
+  /// a kill from outside.
   package init(_ death: Death) {
     let isTrap: Bool = [SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV].contains(death.signal)
     self = isTrap ? .trapped(death) : .killed(signal: death.signal)
@@ -25,11 +27,11 @@ package enum WorkerLoss {
   /// Whether the cause lay outside the run, so that the same run may succeed in a new process.
   package var isWorthRetrying: Bool { if case .killed = self { true } else { false } }
 
-  /// Returns the crash or exceeded limit to report as a bug of the system under test, or nil if that system is not to
-  /// blame.
+  /// Returns the worker process's crash or exceeded limit as a bug to report in the system under test, or nil if that
+  /// system is not to blame.
   ///
-  /// A system written in Swift runs inside the lost process, and so can crash or exhaust it. External programs run
-  /// in processes of their own, under the supervisor's limits, and are never to blame.
+  /// A system written in Swift runs inside the worker process, and so can crash or exhaust it. External programs run in
+  /// processes of their own, under the supervisor's limits, and are never to blame.
   package func death(runningPrograms: Bool) -> Death? {
     guard !runningPrograms else { return nil }
     return switch self {
@@ -40,12 +42,14 @@ package enum WorkerLoss {
     }
   }
 
-  /// The error that ends a command which needed the result of the lost run.
+  /// The error that ends a command which cannot go on without the result of the simulated run whose worker process
+  /// died.
   package var failure: CommandFailure { explanation.failure }
 
-  /// Returns why a run has no verdict.
+  /// Returns the message that tells the user why a simulated run's worker process ended before the run passed or
+  /// failed.
   ///
-  /// After a timeout, the explanation includes the run's seed and the thread that was busy.
+  /// After a timeout, it includes the run's seed and the simulated program's thread that was using the most CPU.
   func explanation(forSeed seed: UInt64, busyThread: String?) -> Explanation {
     guard case .outOfTime = self else { return explanation }
     let activity: String = busyThread.map { "was busy in \($0)" } ?? "did not end"
@@ -76,15 +80,18 @@ package enum WorkerLoss {
     return Explanation(clauses: clauses)
   }
 
-  /// The words that tell a user why a lost run has no verdict.
+  /// A message that tells the user why a simulated run's worker process ended before the run passed or failed.
   struct Explanation {
-    /// The parts of the explanation: first the cause, then advice and details.
+    /// The parts of the message about a run whose worker process died: first the cause, such as "the run reached
+    /// Orrery's time limit", then advice and details.
     let clauses: [String]
 
-    /// The clauses as one sentence, for a run that a campaign counts as undecided.
+    /// The cause of a worker process's death and the advice on it as one line, for a search over many seeds that
+    /// records the run as undecided and goes on.
     var sentence: String { clauses.joined(separator: "; ") }
 
-    /// The clauses as the error that ends a command, with one clause on each line.
+    /// The error that ends a command because a run's worker process died, with the cause and each piece of advice on a
+    /// line of its own.
     var failure: CommandFailure {
       CommandFailure(
         "\(Program.name): no verdict: \(clauses.joined(separator: "\n  "))\n", code: .inconclusive)

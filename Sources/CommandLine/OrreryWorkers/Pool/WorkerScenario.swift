@@ -1,20 +1,25 @@
 package import Exploration
 package import Supervisor
 
-/// What a worker process needs of a scenario in order to make its runs from snapshots.
+/// A scenario (the description of a simulated system, its workload and its faults), as a worker process needs it in
+/// order to fork runs from snapshots.
 package protocol WorkerScenario {
-  /// The `Experiment` that runs the scenario for a seed from the beginning, without a snapshot.
+  /// The means to simulate this scenario for any seed from the beginning, without a snapshot.
   var experiment: Experiment { get }
 
-  /// Whether the scenario's nodes are real servers, the only kind of node that has snapshots.
+  /// Whether the simulated machines run real server programs, such as PostgreSQL; only such runs can be forked from
+  /// snapshots.
   var runsServers: Bool { get }
 
-  /// The recorders, debugging aids and snapshot state that the scenario's runs of external programs use.
+  /// The facilities that Orrery attaches to this scenario's simulated runs of real Linux programs: recorders, debugging
+  /// aids and the state for snapshots.
   var runContext: RunContext { get }
 
-  /// Returns the scenario with another context for its runs, such as the context of a restored snapshot.
+  /// Returns a runnable form of this scenario whose runs use the recorders, debugging aids and snapshot state in
+  /// `context`, such as those of a restored snapshot.
   func underTest(in context: RunContext) -> ScenarioUnderTest
 
-  /// Makes this process print nodes under the names that the scenario gives them.
+  /// Makes all of this process's output call the simulated machines by the names that this scenario gives them, until
+  /// another scenario does the same.
   func adoptNodeNames()
 }

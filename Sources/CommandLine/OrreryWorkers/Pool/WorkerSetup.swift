@@ -1,11 +1,14 @@
 package import Supervisor
 
-/// What a pool needs in order to start worker processes and to watch over them.
+/// What a pool of worker processes, which execute simulated runs, needs in order to start them and to enforce their
+/// limits.
 package struct WorkerSetup {
-  /// What the pool has to know about one scenario in order to report a run that lost its process.
+  /// The facts about a scenario (the description of a simulation) that are needed to report a run of it whose worker
+  /// process died.
   package struct Scenario {
     let name: String
-    /// Whether the scenario's nodes are external programs, which run outside the worker's process.
+    /// Whether the simulated machines run real Linux programs, in processes of their own, and not Swift code inside the
+    /// worker process.
     let runsPrograms: Bool
 
     package init(name: String, runsPrograms: Bool) {
@@ -16,11 +19,12 @@ package struct WorkerSetup {
 
   /// The scenarios that every worker loads; a request to a worker (a `Question`) names one by its index here.
   let scenarios: [Scenario]
-  /// The command-line arguments that make Orrery's executable a worker for those scenarios.
+  /// The command-line arguments that make Orrery's executable act as a worker process and load the scenarios that it is
+  /// to simulate.
   let arguments: [String]
-  /// The limits of the command, at which the pool kills a worker or stops waiting.
+  /// The user's limits on time and memory, at which a worker process is killed or the wait for its reply is given up.
   let limits: WorkLimits
-  /// The feed to which the pool posts the progress of its slowest run, for a status line.
+  /// Where the progress of the slowest worker process's simulated run is posted, for the terminal's status line.
   let progressFeed: ClusterFeed
 
   package init(

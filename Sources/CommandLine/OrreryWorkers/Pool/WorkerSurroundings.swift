@@ -2,20 +2,25 @@ import OrreryPlatform
 import Terminal
 
 extension ProcessWorkers {
-  /// The conditions under which a worker's process runs.
+  /// The host conditions under which a worker process runs: its executable, Swift's hash seed and the layout of its
+  /// heap.
   ///
-  /// No result may depend on these conditions, so the determinism check of `orrery doctor` varies them.
+  /// No simulated run's result may depend on these conditions, so the determinism check of `orrery doctor` varies them.
   package struct Surroundings: Sendable {
-    /// Ordinary conditions: a new process of this executable, with nothing else changed.
+    /// The default way to start a worker process: from this executable, with the usual random hash seed and no extra
+    /// heap allocations.
     package static let plain: Surroundings = Surroundings(name: "another process")
 
-    /// The words by which a report refers to these conditions.
+    /// The words by which the report of a determinism check describes this way of starting a worker process, such as
+    /// "another process".
     package let name: String
     /// The path of the executable to start; nil for the executable of this process.
     package let program: String?
-    /// Whether Swift's hash seed is fixed in the process, where it is normally random.
+    /// Whether the worker process starts with `SWIFT_DETERMINISTIC_HASHING=1`, which fixes Swift's normally random hash
+    /// seed.
     private let fixesHashSeed: Bool
-    /// How many small blocks the process allocates before its first run, so that later addresses differ.
+    /// How many small heap blocks the worker process allocates before its first simulated run, to shift later addresses
+    /// and so expose results that depend on them.
     private let ballast: Int
 
     package init(
@@ -27,7 +32,8 @@ extension ProcessWorkers {
       self.ballast = ballast
     }
 
-    /// Starts a worker's process under these conditions, with its stderr captured.
+    /// Starts a worker process with the configured executable, hash seed and extra heap allocations, and with its
+    /// stderr captured.
     func spawnWorker(arguments: [String]) throws(CommandFailure) -> ChildProcess {
       let words: [String] = arguments + (ballast > 0 ? ["--ballast", "\(ballast)"] : [])
       if fixesHashSeed { setenv("SWIFT_DETERMINISTIC_HASHING", "1", 1) }

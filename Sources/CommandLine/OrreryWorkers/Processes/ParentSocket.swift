@@ -2,9 +2,9 @@ import OrreryPlatform
 
 /// The socket over which a child that `ChildProcess.spawnSelfWithSocket` started exchanges lines with its parent.
 package struct ParentSocket: ~Copyable {
-  /// The size of one read.
+  /// The most bytes that one read from the socket takes.
   ///
-  /// A request is short, and a longer one merely takes several reads.
+  /// The parent's lines are short, and a longer one merely takes several reads.
   private static let chunkBytes: Int = 1 << 10
 
   private let descriptor: Descriptor

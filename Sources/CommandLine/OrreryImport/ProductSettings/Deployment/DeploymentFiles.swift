@@ -117,7 +117,7 @@ package struct DeploymentFiles {
   }
 }
 
-/// Recognises the kind of each file, and reads its containers.
+/// Sorts the user's files into Compose, Kubernetes, Spring and `.env` files, and reads the containers that they define.
 extension DeploymentFiles {
   /// Parses a file and stores it as a Compose, Kubernetes, Spring or `.env` file; any other file goes to `others`.
   private mutating func sort(_ file: SourceText) throws(ScenarioError) {
@@ -164,7 +164,8 @@ extension DeploymentFiles {
     }
   }
 
-  /// Makes a container of each Compose service; a later file changes the services of the earlier ones.
+  /// Reads each service of the Compose files as a container; where several files define one service, a later file
+  /// overrides the earlier ones.
   private mutating func readServices() {
     let referred: [String] = composeDocuments.flatMap { Container.services(in: $0) ?? [] }
       .flatMap { $0.value["env_file"]?.items ?? [] }.map { ($0["path"] ?? $0).value.text.fileName }

@@ -85,7 +85,8 @@ struct SpringApplication {
     }
   }
 
-  /// Returns why Spring would skip a document, or nil if it is active.
+  /// Returns why Spring would skip a YAML or properties document, such as an inactive profile, in words for a warning;
+  /// nil if the document applies.
   private func obstacle(to document: Document) -> String? {
     if let platform = document.platform { return "it is only for the platform \(platform)" }
     let conditions: [String] = SpringProfiles.conditions(of: document.values)

@@ -25,7 +25,7 @@ extension RealProduct {
 }
 
 extension Translation {
-  /// The name and the default of the brokers' limit on a producer's transaction timeout.
+  /// The name of the Kafka broker setting that caps a producer's transaction timeout, and its default in milliseconds.
   static let kafkaLongestTransaction: (name: String, defaultText: String) = (
     "transaction.max.timeout.ms", "900000"
   )

@@ -36,7 +36,8 @@ struct PostgresContext {
 }
 
 extension Translation {
-  /// The number of missed heartbeats after which the simulated primary counts a standby as lost.
+  /// How many heartbeats the simulated PostgreSQL sends within the timeout after which its primary counts a standby as
+  /// lost.
   private static let heartbeatsPerTimeout: Int64 = 6
 
   /// The prefix of the simulated database's options in Orrery's scenario file, such as `system.options.`, to which an

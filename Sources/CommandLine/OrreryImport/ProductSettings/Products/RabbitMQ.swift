@@ -52,7 +52,7 @@ private struct RabbitQueue {
 }
 
 extension Translation {
-  /// The time that a simulated classic queue, which has no mirrors, takes to start.
+  /// The time that a classic RabbitMQ queue without mirrors takes to start in the simulation.
   private static let classicStartTime: Nanoseconds = .seconds(4)
 
   private static let options: String = "system.options."
