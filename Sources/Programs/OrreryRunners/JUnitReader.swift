@@ -10,9 +10,9 @@ package struct JUnitReader {
     ("failure", .failed), ("error", .failed), ("skipped", .skipped),
     ("flakyFailure", .passedOnRetry), ("flakyError", .passedOnRetry),
   ]
-  /// So many bytes of an attribute are decoded and masked, and so many characters are kept.
+  /// How many bytes of an XML attribute or text are decoded and searched for secrets to mask.
   ///
-  /// The first is far larger, so that the cut cannot split a secret in the part that is kept.
+  /// This is far more than the characters that are kept, so that the cut cannot split a secret in the kept part.
   private static let decodedBytes: Int = 8_000
   private static let keptCharacters: Int = 1_000
   private static let entities: [(name: String, text: String)] = [

@@ -9,7 +9,7 @@ enum ReportMatching {
   /// A test of the log is compared with at most so many cases of its name, which keeps the work linear.
   private static let mostNamesakes: Int = 2_000
 
-  /// A test with the words of its group followed by those of its name.
+  /// A test with its name split into words for comparison, both alone and after the words of its class or suite.
   private struct Spelling {
     let result: TestResult
     let ownWords: [String]
@@ -67,7 +67,9 @@ enum ReportMatching {
     }
   }
 
-  /// How well a logged test fits a case; nil if the case's name has no words and differs from the test's.
+  /// How well a test named in a log fits a case of a JUnit report.
+  ///
+  /// It is nil if the case's name has no words and differs from the test's.
   private static func closeness(of test: Spelling, to other: Spelling) -> Closeness? {
     guard !other.ownWords.isEmpty || test.result.name == other.result.name else { return nil }
     let isFailure = { (spelling: Spelling) -> Bool in
@@ -84,13 +86,13 @@ enum ReportMatching {
 
 /// How well a test's name in a log fits a case of a JUnit report.
 private struct Closeness: Comparable {
-  /// 2 if both have failed, 1 if neither has, and 0 if they disagree.
+  /// 2 if both the logged test and the JUnit case have failed, 1 if neither has, and 0 if they disagree.
   let agreement: Int
-  /// 1 if the log's name contains the case's name letter by letter, and 0 if only word by word.
+  /// 1 if the logged test's name contains the JUnit case's name verbatim, and 0 otherwise.
   let isLiteral: Int
-  /// The number of words with which both names end.
+  /// The number of trailing words that the logged test's name and the JUnit case's name share.
   let commonEnd: Int
-  /// The number of words that only one of the names has.
+  /// The number of words that occur in only one of the logged test's name and the JUnit case's name.
   let differences: Int
 
   static func < (left: Closeness, right: Closeness) -> Bool {

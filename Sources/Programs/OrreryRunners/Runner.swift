@@ -7,7 +7,9 @@ import Text
 protocol Runner {
   /// The runner's name in messages.
   static var name: String { get }
-  /// The variables that make the runner name every test and run it anew, also behind `make` or a script.
+  /// The environment variables that make the runner print every test's name and ignore cached results.
+  ///
+  /// They also reach a runner that `make` or a script starts.
   static var variables: [RunnerVariable] { get }
 
   init()
@@ -15,7 +17,9 @@ protocol Runner {
   /// Whether a command, which is not empty, starts this runner in order to run tests.
   static func isStarted(by command: [String]) -> Bool
 
-  /// Whether a command gets this runner's options, although only its output will show that it starts the runner.
+  /// Whether a command probably starts this runner, which is enough to add the runner's options to it.
+  ///
+  /// Only the command's output will show whether it really does.
   static func mayBeStarted(by command: [String]) -> Bool
 
   /// Adds, to a command that starts this runner, the options that make it name every test.

@@ -3,7 +3,7 @@ package struct RunnerVariable: Equatable, Sendable {
   package let name: String
   /// What Orrery puts before the user's own value, which can therefore override it.
   package let value: String
-  /// What stands between the two values; nil if the variable holds one value, so that the user's stays as it is.
+  /// The text between Orrery's value and the user's; nil if the variable holds one value, so that the user's stays.
   package var separator: String? = " "
 
   /// Returns the variable's value in a run, given the user's own.

@@ -6,18 +6,24 @@ import Text
 /// A pass needs evidence: the runner has named the test as passed, or its totals count it as passed. Whatever the
 /// totals have beyond the named tests becomes a result without a name.
 package struct SuiteOutcome {
-  /// The failed tests beyond so many share one finding, which bounds the work of finding their reports.
+  /// The most failed tests that are reported as separate bugs; any further ones are reported together as one.
+  ///
+  /// This bounds the work of searching the log for their failure reports.
   private static let mostFindings: Int = 100
 
-  /// The named tests in the order of their names, and then the remainders.
+  /// The named tests in the order of their names, and then one nameless result per outcome for the tests only counted.
   package private(set) var tests: [TestResult] = []
-  /// The failed tests that get a finding each, in alphabetical order, which is the same if tests run in parallel.
+  /// The failed tests, each to be reported as a separate bug, up to a limit beyond which one entry stands for the rest.
+  ///
+  /// They are in alphabetical order, which is the same if tests run in parallel.
   package private(set) var failures: [TestResults.Failure] = []
   /// Whether the log or a report has told how many tests there were, even if that is none.
   package let isCounted: Bool
   /// Whether the runner's totals count a failure; without totals, whether a JUnit report does.
   package let countsFailure: Bool
-  /// Whether an excuse stands in the output apart from any test, as when the setup of a whole package has failed.
+  /// Whether the log has, outside any test's output, a phrase that excuses a failure, such as that Docker is missing.
+  ///
+  /// That happens when the setup of a whole package has failed.
   package let hasGeneralExcuse: Bool
   package let log: TestResults
 
@@ -61,7 +67,7 @@ package struct SuiteOutcome {
   /// Whether some test, named or not, has an outcome.
   package func has(_ status: TestResult.Status) -> Bool { tests.contains { $0.status == status } }
 
-  /// A test with its result, and with its identity in the log if the log names it.
+  /// A test's result, with the ID that the test has in the log; the ID is nil if only a JUnit report names the test.
   private struct Entry {
     var result: TestResult
     var id: TestID?
@@ -106,7 +112,9 @@ package struct SuiteOutcome {
     return entries + own
   }
 
-  /// Makes the failures, and gives the results in `tests`, which are still those of the entries, their messages.
+  /// Builds the list of failures, and copies each one's message to its test's result if that has none.
+  ///
+  /// `tests` must still hold the results of `entries`, in the same order.
   private mutating func describeFailures(among entries: [Entry]) {
     let failing: [Int] = entries.indices.filter { entries[$0].result.status.isFailure }
     let inLog: [(id: TestID, index: Int)] =
@@ -135,7 +143,7 @@ package struct SuiteOutcome {
     if !rest.isEmpty { failures.append(log.failure(ofFurtherTests: rest)) }
   }
 
-  /// The tests that the totals count and that nothing has named, as one result for each outcome.
+  /// The tests that the runner's totals count and no log or report names, as one nameless result per outcome.
   private func remainders(of totals: TestCount) -> [TestResult] {
     let named: TestCount = TestCount(of: tests.map(\.status))
     // The sources may differ on whether a failed test was retried, so failures of all kinds are compared together.

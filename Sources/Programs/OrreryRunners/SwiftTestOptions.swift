@@ -12,7 +12,9 @@ package struct SwiftTestOptions {
     "--filter", "--skip", "--attachments-path", "--experimental-attachments-path",
     "--experimental-maximum-parallelization-width",
   ]
-  /// The other options that only `swift test` knows; most name reports, which a run would discard.
+  /// The options with a value that `swift test` knows, and that go neither to the build nor unchanged to Swift Testing.
+  ///
+  /// Most name report files, which a simulated run would discard.
   private static let ownOptions: [String] = [
     "-s", "--specifier", "--num-workers", "--test-product", "--xunit-output", "--test-output",
     "--configuration-path", "--event-stream-output-path", "--event-stream-version",

@@ -10,26 +10,31 @@ struct FixtureSigns {
 
 /// Why a test failed and where, read from the report that its runner printed about it.
 ///
-/// Signatures are computed from `error`, and baselines store them. So a report is delimited and read with the
-/// grammars of all runners in a fixed order, whichever runner wrote it.
+/// `error` enters the signature that groups alike failures, and users' baselines of known failures store signatures. To
+/// keep them stable, a report is delimited and read with the grammars of all runners in a fixed order, whichever runner
+/// wrote it.
 package struct TestAssertion {
   /// A part of the log that may be the report about a test.
   struct Report {
-    /// The index of its heading among the lines.
+    /// The index of the report's heading in the array of log lines that was searched.
     let index: Int
-    /// Higher for a report that is more surely about the test's own failure.
+    /// A score that is higher the more surely this part of the log is about the sought test's own failure.
     let rank: Int
     let assertion: TestAssertion
   }
 
-  /// The limits on the characters of a message and of a quoted statement, and on the words that identify an error.
+  /// The most characters that are kept of a failure's message.
   ///
-  /// They trade telling errors apart against splitting one error by its data; changing them changes signatures.
+  /// This limit and the next two, on a quoted statement's characters and on the words that identify an error, trade
+  /// telling errors apart against splitting one error by its data. Changing them changes the signatures that group
+  /// failures.
   private static let longestMessage: Int = 300
   private static let longestStatement: Int = 80
   private static let mostWords: Int = 8
-  /// What adds to a report's rank, each outweighing all that follow: the heading has the test's whole name, the
-  /// report names the test's file, and it is not about a teardown, which fails after the test.
+  /// What a candidate failure report adds to its score if its heading has the test's whole name.
+  ///
+  /// Each of the three weights outweighs all that follow it. The others are for a report that names the test's file,
+  /// and for one that is not about a teardown, which fails after the test.
   private static let rankOfName: Int = 4
   private static let rankOfFile: Int = 2
   private static let rankOfTestBody: Int = 1
@@ -53,13 +58,15 @@ package struct TestAssertion {
   package let location: String?
   /// `setup` or `teardown`, if it was a fixture that failed.
   let fixturePhase: String?
-  /// What tells this failure from the test's others, without the values and line numbers that would split it.
+  /// A short form of the error that tells it from other failures of the same test; nil if nothing identifies it.
+  ///
+  /// It leaves out values and line numbers, which would make one failure look like many.
   private(set) var error: String?
 
   /// The message followed by the location.
   var text: String { message + (location.map { " (\($0))" } ?? "") }
 
-  /// Copies the error, the message and the fixture's phase to a failed test.
+  /// Copies to a failed test this failure's short error, its message, and whether a setup or a teardown has failed.
   func describe(_ test: inout FailedTest) {
     test.error = error
     test.message = text
@@ -89,9 +96,10 @@ package struct TestAssertion {
     }
   }
 
-  /// Creates the assertion for a reason that a runner's reader has found by itself.
+  /// Creates the assertion from a failure reason that the parser of one runner's output has extracted.
   ///
-  /// A reason that does not enter the signature leaves that to `reported`, which was found by its heading.
+  /// `reported` is the assertion found by searching the log for a heading with the test's name. It supplies the error
+  /// by which alike failures are grouped, if the reason is marked as not to be used for that.
   init(_ reason: FailureReason, beside reported: TestAssertion?, hiding secrets: Secrets) {
     self.init(message: reason.message, in: [""] + reason.frames, hiding: secrets)
     if !reason.isSigned { error = reported?.error }
@@ -204,7 +212,7 @@ package struct TestAssertion {
 }
 
 extension [TestAssertion.Report] {
-  /// The assertion of the first report with the highest rank; nil if there is no report.
+  /// The assertion of the first report among those most surely about the test's own failure; nil if there is no report.
   var best: TestAssertion? {
     let highest: Int? = map(\.rank).max()
     return first { $0.rank == highest }?.assertion

@@ -37,7 +37,7 @@ package struct TestCount: Equatable {
       failed: left.failed + right.failed, retried: left.retried + right.retried)
   }
 
-  /// Picks, from several counts of the same tests, the first that has missed the fewest.
+  /// Picks, from several counts of the same tests, the first with the most tests run, and then the most skipped.
   static func fuller(of counts: [TestCount?]) -> TestCount? {
     counts.compactMap(\.self).max { ($0.ran, $0.skipped) < ($1.ran, $1.skipped) }
   }

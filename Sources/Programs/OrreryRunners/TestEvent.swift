@@ -31,11 +31,11 @@ enum TestEvent {
   case skipped(TestID?, reason: String?)
   /// The line heads the runner's report about a failed test.
   case reportBegan(TestID)
-  /// The runner's reason for a test's failure, where `TestAssertion` cannot find it by a heading.
+  /// The reason for a test's failure, from a runner whose reports cannot be found by a heading with the test's name.
   case explained(TestID, FailureReason)
   /// The title of a failure's report, which stands in for the test's name if the log names no failed test.
   case reportTitle(String)
-  /// A test has ended, in a line that is only used for counting, such as one of pytest's dots.
+  /// An unnamed test has ended with this outcome, as one of pytest's progress dots shows; it serves only for counting.
   case counted(TestResult.Status)
   /// The runner's own count of the tests in one run.
   case totals(TestCount)
@@ -82,38 +82,43 @@ struct FailureReason {
   let message: String
   /// Lines that may name the place of the failure, the innermost frame first.
   var frames: [String] = []
-  /// Whether the message enters the test's signature; not for a runner whose failures 0.5.0 signed without it.
+  /// Whether the message enters the signature by which alike failures are grouped.
+  ///
+  /// It is false for a runner whose failures had signatures without the message in Orrery 0.5.0, so that those stay
+  /// valid.
   var isSigned: Bool = true
 }
 
 /// What the line that reports a failure tells about when the test ran.
 enum FailureTiming {
-  /// The line tells nothing.
+  /// The line that reports the failure does not tell when the test ran.
   case unknown
   /// The line is in a summary that lists failures in the order of their earlier progress signs, such as `F`.
   case bySign(Character)
-  /// The test has just ended, and began after the previous result or at the latest its printed duration ago.
+  /// The test has just ended, and began at the previous result, or earlier if the duration printed for it says so.
   case sincePreviousResult
   /// The test has just ended, and only its printed duration tells when it began.
   case byDuration
-  /// The test has just ended, and began when the runner started the line, or else with the program.
+  /// The test has just ended, and began when the runner wrote the first part of the result line.
+  ///
+  /// If the line was written all at once, the test may have begun as early as its program.
   case sinceStartOfLine
 }
 
 /// What a line that reports no failure tells about when tests run.
 enum TimingHint: Equatable {
-  /// No test that is reported later has begun before this line.
+  /// Every test whose result comes later begins at this line or after it.
   case boundary
   /// A test has ended with the outcome for which the progress sign `.`, `F` or `E` stands.
   case result(sign: Character)
-  /// The line contains no progress signs, although it may look so.
+  /// The line has no progress characters, such as `.` or `F` for a test's result, although it may look so.
   case hasNoSigns
-  /// Reports follow, in which no line shows progress.
+  /// The runner's failure reports or summary begin, in which no line shows a test ending.
   case reportsBegin
-  /// The lines that follow may show progress again.
+  /// The runner's failure reports and summary are over, so later lines may show tests ending again.
   case reportsEnd
   /// Tests run in parallel, so one result does not mark the start of the next test.
   case parallel
-  /// The runner held back the output of a package that took this long, such as `3.5s`.
+  /// `go test` has buffered a package's output until its end, and the package took this long, such as `3.5s`.
   case heldBack(duration: String)
 }

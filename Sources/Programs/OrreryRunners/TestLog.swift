@@ -6,19 +6,19 @@ import Text
 ///
 /// It takes the lines as they were written, and masks secrets in all that it returns.
 package struct TestLog {
-  /// At least so many of the latest lines are kept.
+  /// The least number of the log's latest lines that are kept in memory.
   ///
-  /// Signatures rest on the reports of failed tests, and this is enough for pytest's reports of a hundred.
+  /// Failures are grouped by the errors in the runner's reports, and this is enough for pytest's reports of a hundred.
   private static let keptLines: Int = 50_000
-  /// A longer line is cut; runners put a test's name and the start of its error well before that.
+  /// The most characters kept of a line; runners put a test's name and the start of its error well before that.
   private static let longestLine: Int = 1_000
 
   /// The latest lines without colours; secrets that are ordinary words are not masked in them yet.
   package private(set) var lines: [String] = []
-  /// When the lines were written; only a run whose story is told has a timeline.
+  /// When in the simulation the lines were written; nil unless the run is being recorded to explain a failure.
   package var timeline: TestTimeline?
   let secrets: Secrets
-  /// The number of lines before `lines`.
+  /// The number of lines at the start of the log that have been discarded to bound the memory.
   private(set) var droppedLines: Int = 0
   /// For each line that reports a failure, the test's name with its secrets; empty if the log has none to hide.
   private(set) var unmaskedNames: SortedMap<Int, String> = SortedMap()

@@ -5,20 +5,20 @@ import Text
 
 /// Gives each test of a log a name that no other test in it has, and knows which test each line is about.
 struct TestNames {
-  /// A longer name is cut, so that a generated parameter cannot fill a report.
+  /// The most characters that are kept of a test's or suite's name, so that a generated parameter cannot fill a report.
   private static let longestName: Int = 200
 
   private struct Known {
     let id: TestID
     let suite: String?
     let runner: Int
-    /// Its number among the tests with the same name and suite, counted from 1.
+    /// The test's position among the tests with the same name and suite, counted from 1.
     var occurrence: Int = 1
     /// Whether another test has the same name and suite.
     var hasTwin: Bool = false
   }
 
-  /// The tests that have each name, in the order of their scopes.
+  /// Maps each test name to the tests that have it, ordered by where their package, file or program begins in the log.
   private var namesakes: SortedMap<String, [Known]> = SortedMap()
   private var owners: SortedMap<Int, TestID> = SortedMap()
 
@@ -70,7 +70,7 @@ struct TestNames {
       .map { Runners.all[$0.runner] == GoTest.self } ?? false
   }
 
-  /// The name and suite of a test, with a qualifier if other tests of the log have that name.
+  /// The name and suite of a test, with the suite or a number as a distinguishing suffix if other tests have that name.
   func test(_ id: TestID, hiding secrets: Secrets = Secrets()) -> FailedTest {
     let name: String = id.name.clipped(to: Self.longestName)
     var test: FailedTest = FailedTest(secrets.masking(name))

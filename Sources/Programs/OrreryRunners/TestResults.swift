@@ -7,12 +7,12 @@ import Text
 ///
 /// `SuiteOutcome` reconciles it with the run's JUnit reports.
 package struct TestResults {
-  /// A failed test, with what only a story needs.
+  /// A failed test, with the assertion and the time span that the detailed account of a failing run shows.
   package struct Failure {
     package var test: FailedTest
     /// The assertion that failed; nil if the runner's report shows none.
     package let assertion: TestAssertion?
-    /// When the test ran; nil without a timeline, or if the output does not tell.
+    /// When in the simulation the test ran; nil if the times of the output were not recorded, or do not tell.
     package let span: ClosedRange<Moment>?
   }
 
@@ -139,7 +139,7 @@ package struct TestResults {
     return found
   }
 
-  /// The failed tests of Go that have failed subtests, all of which are among some tests or such parents themselves.
+  /// The Go tests that have failed only through subtests among `tests`, directly or through further levels of subtests.
   private func parents(failingOnlyWith tests: [TestID]) -> [TestID] {
     guard tests.contains(where: { $0.name.has("/") }) else { return [] }
     let failed: [TestID] = Array(failureLines.keys)
@@ -169,10 +169,12 @@ package struct TestResults {
     return lines
   }
 
-  /// A test's name with its qualifier, and with any secrets in it.
+  /// A test's name, followed by its suite or a number if other tests have that name; secrets in it are not masked.
   func fullName(of id: TestID) -> String { names.test(id).fullName }
 
-  /// The one failure that stands for the tests beyond the limit on findings; its name changes with any of them.
+  /// Makes one failure that stands for all the failed tests beyond the limit on those reported separately.
+  ///
+  /// Its name has a digest of their names, and so changes with any of them.
   func failure(ofFurtherTests tests: [String]) -> Failure {
     let digest: Digest = Digest(of: Array(tests.joined(separator: "\n").utf8))
     var test: FailedTest = FailedTest(
@@ -181,7 +183,9 @@ package struct TestResults {
     return Failure(test: test, assertion: nil, span: nil)
   }
 
-  /// Chooses between the assertion in a test's report and the first reason that its runner's reader has given.
+  /// The assertion of a failed test: the first reason that the parser of its runner's output has extracted, if any.
+  ///
+  /// Otherwise it is `reported`, which was found by searching the log for a heading with the test's name.
   private func assertion(of id: TestID, reported: TestAssertion?) -> TestAssertion? {
     for reading in readings {
       guard case .explained(id, let reason) = reading.event else { continue }
@@ -192,7 +196,8 @@ package struct TestResults {
 
   /// Finds the runner's report about a failed test, and the time at which the test ran.
   ///
-  /// `latest` keeps the reports that mention a name, so that the log is searched once for all tests of that name.
+  /// `latest` caches the reports that mention the name last sought, so that the log is searched once for all tests of
+  /// that name.
   func failure(of id: TestID, latest: inout (name: String, reports: [TestAssertion.Report])?)
     -> Failure
   {

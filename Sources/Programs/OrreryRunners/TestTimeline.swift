@@ -4,47 +4,54 @@ import Text
 
 /// Works out when each failed test ran, from the moments at which its runner's output grew.
 ///
-/// A step of the program may end one test and begin the next, so a span has the whole step at either end.
+/// Output is seen only after each step, which is a stretch that the program runs before the simulator takes over again.
+/// A step may end one test and begin the next, so a test's time span includes the whole step at either end.
 package struct TestTimeline {
   private typealias Span = ClosedRange<Moment>
 
   /// The beginnings of words and paths that would otherwise be taken for progress signs.
   private static let words: [String] = ["ERR", "Err", "Exc", "FA", "Fa", "../", "./"]
-  /// How much longer than its printed duration a test may have run, since runners round to 1 ms or to 0.01 s.
+  /// How much longer a test may have run than a duration printed in milliseconds, which runners round to 1 ms.
+  ///
+  /// Durations in seconds are rounded to 0.01 s, and have a margin of their own.
   private static let roundingOfMilliseconds: Nanoseconds = .milliseconds(1)
   private static let roundingOfSeconds: Nanoseconds = .milliseconds(5)
-  /// A larger number is no duration, and would overflow as nanoseconds.
+  /// The bound on printed seconds or milliseconds; a larger number is no duration, and could overflow as nanoseconds.
   private static let durationLimit: Int64 = 1_000_000_000
 
-  /// The end of each step of the program.
+  /// The moment at which the program started, and each later one at which it paused and its output was collected.
   private var steps: [Moment] = []
-  /// The length in bytes of the unfinished line after each step that added to it.
+  /// The length in bytes of the output line that has no newline yet, with the moment, for each time that it grew.
   private var growth: [(length: Int, moment: Moment)] = []
-  /// The earliest moment at which the next test to end may have begun.
+  /// The earliest moment at which the test whose result comes next may have begun.
   private var begin: Moment
   /// The progress signs of pytest, unittest and RSpec, such as `.` and `F`, each with the span of its test.
   private var signs: [(sign: Character, span: Span)] = []
-  /// The lines of summaries, which list the failures in the order of their signs.
+  /// The numbers of the summary lines that name a failure, each with the progress character (`F` or `E`) of its kind.
+  ///
+  /// A summary lists failures in the order in which those characters were printed.
   private var summarised: [(sign: Character, line: Int)] = []
-  /// The lines that reported a failure as soon as the test had ended.
+  /// The numbers of the lines that reported a failure as soon as the test had ended, each with the test's time span.
   private var prompt: [(line: Int, span: Span)] = []
   private var isInReports: Bool = false
   private var isParallel: Bool = false
 
-  /// Creates the timeline of a program that starts at that moment.
+  /// Creates an empty record of when tests ran, for a test program that starts at the given moment.
   package init(from start: Moment) { (begin, steps) = (start, [start]) }
 
   private var now: Moment { steps[steps.count - 1] }
 
-  /// Notes the end of a step of the program, before the lines of that step are added.
+  /// Notes a moment at which the program has paused; call it before adding the lines that it wrote up to then.
   package mutating func step(to moment: Moment) { steps.append(moment) }
 
-  /// Notes the length of the unfinished line, after the lines of a step have been added.
+  /// Notes the length in bytes of the output line that has no newline yet; call it after adding the complete lines.
   package mutating func note(unended length: Int) {
     if length > growth.last?.length ?? 0 { growth.append((length, now)) }
   }
 
-  /// Takes a line, both as it was written and as runners read it; `failure` is nil unless it reports one.
+  /// Takes the next line of output, both as it was written and as prepared for parsing.
+  ///
+  /// `failure` says what the line tells about when a failed test ran, and is nil unless the line reports a failure.
   mutating func add(_ text: String, as line: OutputLine, reporting failure: FailureTiming?) {
     defer { growth = [] }
     if let failure { return add(failure, in: line) }
@@ -64,7 +71,7 @@ package struct TestTimeline {
     if let result { add(result, at: now) } else { readSigns(in: text) }
   }
 
-  /// Lets the failures that were reported in this step begin up to a duration ago.
+  /// Extends the time spans of the failures reported at the current moment back by a printed duration such as `3.5s`.
   private mutating func widenLatestSpans(by duration: String) {
     guard let start = step(before: duration[...]) else { return }
     for index in prompt.indices where prompt[index].span.upperBound == now {
@@ -72,7 +79,9 @@ package struct TestTimeline {
     }
   }
 
-  /// Reads the progress signs at the start of a line, or after a Python file's name; a test may print after them.
+  /// Reads the progress characters, such as `..F`, at the start of a line or after a Python file's name.
+  ///
+  /// A test may print after them on the same line.
   private mutating func readSigns(in text: String) {
     let line: [UInt8] = Array(text.withoutColors.utf8)
     let ends: [(length: Int, moment: Moment)] = growth.map {
@@ -122,7 +131,9 @@ package struct TestTimeline {
     begin = now
   }
 
-  /// The last step that lies a printed duration such as `1.20s` or `3 ms` back; nil if the text is no duration.
+  /// The latest recorded moment that lies at least a printed duration, such as `1.20s` or `3 ms`, in the past.
+  ///
+  /// It is the program's start if none lies that far back, and nil if the text is no duration.
   private func step(before duration: Substring) -> Moment? {
     let parts: [Substring] = duration.prefix { $0.isNumber || $0 == "." }.split(separator: ".")
     guard let whole = parts.first.flatMap({ Int64($0) }), whole < Self.durationLimit else {
@@ -137,9 +148,11 @@ package struct TestTimeline {
     return steps.last { now.time - $0.time >= length.count } ?? steps[0]
   }
 
-  /// When the test ran whose failure `lines` report; `all` are the lines of all real failures.
+  /// The time span in which a failed test ran, given the numbers of the lines that report its failure.
   ///
-  /// It is nil if the output does not tell, as when it has more or fewer signs than the summary has failures.
+  /// `all` has the line numbers of all real failures. `hasSecondSign` says that the runner printed two progress
+  /// characters for the test, as pytest does if the teardown fails. The result is nil if the output does not tell, as
+  /// when it has more or fewer `F` or `E` characters than the summary has failures.
   func span(ofFailureAt lines: [Int], among all: [Int], hasSecondSign: Bool) -> ClosedRange<Moment>?
   {
     var span: Span? = prompt.first { lines.contains($0.line) }?.span

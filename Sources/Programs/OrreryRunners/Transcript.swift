@@ -8,23 +8,23 @@ struct Transcript {
     var event: TestEvent
   }
 
-  /// The lines of one invocation of a runner, including what its tests printed.
+  /// The range of log lines of one invocation of a test runner, including what its tests printed.
   struct Run {
     var first: Int
     var last: Int
     /// Whether a banner or a summary has shown that the runner really wrote these lines.
     var isRecognised: Bool
-    /// Whether the runner has reached its end; otherwise it crashed or hung, and later lines are its own too.
+    /// Whether the runner has printed its normal ending; otherwise it crashed or hung, and later lines are its own too.
     var isComplete: Bool = false
-    /// Whether its tests may have printed before `first`, as under a runner without a banner.
+    /// Whether output before the run's first line may be from its tests, as under a test runner that prints no banner.
     var coversEarlierLines: Bool
-    /// Whether its tests' output may follow `last`, as in reports after the summary.
+    /// Whether output after the run's last line may be from its tests, as in failure reports that follow the summary.
     var coversLaterLines: Bool = false
   }
 
   private(set) var entries: [Entry] = []
   private(set) var runs: [Run] = []
-  /// The name of the package, file or group for each scope of a `TestID` that has one.
+  /// The names of packages, files and suites, keyed by the `scope` of their tests' IDs, which is mostly a line number.
   var suiteNames: SortedMap<Int, String> = SortedMap()
   /// The number of the line that is being read.
   private var line: Int = 0
@@ -56,7 +56,7 @@ struct Transcript {
     entries.append(Entry(line: earlier, event: event))
   }
 
-  /// Notes that the current line reports a failure, whose event is recorded once the run is known as a whole.
+  /// Notes that the current line reports a failure, for a runner that records the event only at the end of its run.
   mutating func noteFailure(_ timing: FailureTiming) { failureTiming = timing }
 
   /// The entries from a line on.
@@ -72,14 +72,18 @@ struct Transcript {
     entries.replaceSubrange(recent.indices, with: kept)
   }
 
-  /// Begins a run at the current line; a banner proves that it is one, and that nothing earlier belongs to it.
+  /// Notes that an invocation of the test runner begins at the current line.
+  ///
+  /// A banner proves that the output is this runner's, and that no earlier line belongs to the invocation.
   mutating func beginRun(hasBanner: Bool) {
     if runs.last?.isRecognised == false { runs.removeLast() }
     runs.append(
       Run(first: line, last: line, isRecognised: hasBanner, coversEarlierLines: !hasBanner))
   }
 
-  /// Records earlier lines as a recognised run of their own, in place of any run that was not recognised.
+  /// Records a range of lines already read as an invocation that is certainly this test runner's.
+  ///
+  /// It replaces the latest invocation if that was only suspected.
   mutating func claim(_ lines: ClosedRange<Int>, isComplete: Bool = true) {
     if runs.last?.isRecognised == false { runs.removeLast() }
     runs.append(
@@ -98,7 +102,7 @@ struct Transcript {
     runs[runs.count - 1].isRecognised = true
   }
 
-  /// Ends the current run at the current line, which proves it to be this runner's.
+  /// Notes that the current line ends an invocation of the test runner, and proves that the output was this runner's.
   mutating func endRun(coveringLaterLines: Bool = false) {
     recogniseRun()
     runs[runs.count - 1].isComplete = true
@@ -108,7 +112,7 @@ struct Transcript {
   /// Adds the current line to the latest run, even if that has ended.
   mutating func extendRun() { if !runs.isEmpty { runs[runs.count - 1].last = line } }
 
-  /// Notes that the tests of the latest run may have printed before its banner.
+  /// Notes that the tests of the runner's latest invocation may have printed before its first recognised line.
   mutating func coverEarlierLines() {
     if !runs.isEmpty { runs[runs.count - 1].coversEarlierLines = true }
   }

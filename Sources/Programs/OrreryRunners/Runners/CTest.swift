@@ -12,15 +12,18 @@ struct CTest: Runner {
     "-N", "--show-only", "--print-labels", "--list-presets", "--version", "--help", "-h", "-S",
     "--script", "--build-and-test",
   ]
-  /// More than any project has tests, so that a run's first line and a test's number make one scope.
+  /// An upper bound on CTest's test numbers, beyond the size of any project.
+  ///
+  /// With it, the number of a run's first line and a test's number are packed into one integer that identifies the
+  /// test.
   private static let mostTests: Int = 1 << 24
 
   /// The tests that have begun and not ended, by their numbers, with the lines of their starts.
   private var running: SortedMap<Int, (name: String, line: Int)> = SortedMap()
   private var outcomes: SortedMap<Int, TestResult.Status> = SortedMap()
-  /// The line of the banner, and the latest line of the run.
+  /// The line numbers of the current run's `Test project` banner and of its latest line.
   private var lines: (first: Int, last: Int) = (0, 0)
-  /// How many runs of CTest that its tests have started are being quoted.
+  /// The number of nested CTest runs, started by tests and quoted in the output, that have begun and not ended.
   private var quotedRuns: Int = 0
 
   static func isStarted(by command: [String]) -> Bool {

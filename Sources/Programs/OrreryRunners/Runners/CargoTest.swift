@@ -10,15 +10,17 @@ struct CargoTest: Runner {
   /// How Rust ends the line that names a thread whose stack has overflowed.
   private static let overflow: String = " has overflowed its stack"
 
-  /// The line at which the current test program began; zero outside a recognised one.
+  /// The line number of the current test program's `running 3 tests` banner; zero if none has been seen.
+  ///
+  /// It tells apart tests of the same name in different programs.
   private var scope: Int = 0
   /// The number of tests that the current program has announced.
   private var announced: Int?
   /// The test program that Cargo or Orrery's script has named last.
   private var program: String?
-  /// Whether Orrery's script has started the current program, and so will report its end.
+  /// Whether Orrery's shell script, and not Cargo, has started the current test program, and will print its exit code.
   private var isScripted: Bool = false
-  /// The totals of the program that the script has started; nil until it has printed them.
+  /// The totals of the test program that Orrery's shell script has started; nil until the program has printed them.
   private var totals: TestCount?
   /// Whether the lines are the output of tests, which comes after all results.
   private var isInReports: Bool = false
@@ -194,7 +196,9 @@ struct CargoTest: Runner {
     TestID(name: (name.before(" - should panic") ?? name).trimmed, scope: scope)
   }
 
-  /// Makes the final list decide which tests have failed, since tests may print among the results with `--nocapture`.
+  /// Corrects the recorded failures to match the names that Rust lists under its last `failures:` heading.
+  ///
+  /// The result lines are less reliable, since with `--nocapture` tests may print among them.
   private func settleFailures(in transcript: inout Transcript) {
     guard !listed.isEmpty else { return }
     let start: Int = max(scope, transcript.lineAfterPreviousRun)

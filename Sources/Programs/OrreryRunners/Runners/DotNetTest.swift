@@ -2,9 +2,9 @@ import Text
 
 /// Reads the output of `dotnet test`, which by default names the failed and the skipped tests.
 struct DotNetTest: Runner {
-  /// The line of the latest banner.
+  /// The line number of the first `Test run for` banner, which identifies the run's tests; zero before it.
   private var scope: Int = 0
-  /// The lines so far of a summary that has one for each outcome, joined.
+  /// The text so far of a summary with one line for each outcome, joined by commas, and the number of its latest line.
   private var summary: (text: String, line: Int)?
 
   static func isStarted(by command: [String]) -> Bool {

@@ -10,16 +10,18 @@ struct GoActivity {
     let start: Start
     /// Whether it has gone on after `t.Parallel`, so that others run beside it.
     let isParallel: Bool
-    /// The latest subtest and those around it; nil once parallel subtests run, whose ends Go prints only later.
+    /// The subtest that began last, after the subtests that enclose it.
+    ///
+    /// It is nil once parallel subtests run, whose ends Go prints only later.
     var subtests: [Start]? = []
   }
 
   /// What the output has shown of a panic.
   private enum Panic {
     case none
-    /// The stack of the goroutine that panicked is still to come.
+    /// A `panic:` line has been read, and the stack trace of the goroutine that panicked is still to come.
     case announced
-    /// The lines are that stack.
+    /// The lines being read are the stack trace of the goroutine that panicked.
     case inStack
     case read
   }

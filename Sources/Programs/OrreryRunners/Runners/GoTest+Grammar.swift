@@ -6,7 +6,7 @@ extension GoTest {
   struct PackageLine {
     let name: String
     let isSuccess: Bool
-    /// What follows the name, such as a duration, `(cached)` or `[build failed]`.
+    /// The text after the package's name, such as a duration, `(cached)` or `[build failed]`.
     let remarks: String
 
     init?(_ text: String) {

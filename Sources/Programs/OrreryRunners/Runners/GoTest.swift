@@ -12,15 +12,15 @@ struct GoTest: Runner {
     let line: Int
     var isPaused: Bool = false
     var hasEnded: Bool = false
-    /// The last message that the test has logged, which is its reason if it skips.
+    /// The last message that the test has logged, which serves as the skip reason if the test is skipped.
     var message: String?
   }
 
   /// The line at which the current test program began; nil between programs.
   private var scope: Int?
-  /// The line at which the previous program began, until `go test` has named its package.
+  /// The line number at which the last finished test program began; nil once `go test` has named its package.
   private var unnamedScope: Int?
-  /// Whether Orrery's script has started the current program, and so will report its end.
+  /// Whether Orrery's shell script, not `go test`, has started the current test program, and will print its exit code.
   private var isScripted: Bool = false
   /// Whether the current program announces its tests, so that a result without `=== RUN` was printed by a test.
   private var isVerbose: Bool = false
@@ -28,11 +28,11 @@ struct GoTest: Runner {
   private var hasVerdict: Bool = false
   private var announced: SortedMap<String, Announcement> = SortedMap()
   private var activity: GoActivity = GoActivity()
-  /// The test whose messages follow.
+  /// The name of the test to which the next indented log messages belong.
   private var speaker: String?
   /// The packages that have succeeded without any output, as all do without `-v`.
   private var silentPackages: [(name: String, line: Int)] = []
-  /// The top-level test whose result came last; the results of its subtests follow it.
+  /// The top-level test whose result line came last; Go prints the results of its subtests below that line.
   private var lastParent: String?
   /// The indentation of the runner's own top-level lines; nil before the first.
   private var margin: Int?
@@ -105,12 +105,14 @@ struct GoTest: Runner {
     announced[test.name]?.isPaused = words[1] == "PAUSE"
   }
 
-  /// What the current program, and not an earlier one with a test of that name, has announced.
+  /// What is known of a test since the current test program printed its `=== RUN`.
+  ///
+  /// It is nil if no program, or only an earlier one, has announced a test of that name.
   private func announcement(of name: String) -> Announcement? {
     announced[name].flatMap { $0.line >= scope ?? .max ? $0 : nil }
   }
 
-  /// Identifies a test of the current program, which begins with this line if there is none.
+  /// Returns the ID of a test of the current test program; if no program has begun, one begins at the given line.
   private mutating func enter(_ name: String, in line: OutputLine) -> TestID {
     let start: Int = scope ?? line.number
     scope = start

@@ -8,7 +8,7 @@ struct GoogleTest: Runner {
   private var open: [(test: TestID, line: Int)] = []
   /// Whether `--gtest_repeat` has said that the next banner is of the same program.
   private var isRepeating: Bool = false
-  /// Whether the previous line has announced the message of a failure or a skip.
+  /// Set if the previous line was a heading such as `a.cc:12: Failure` or `a.cc:12: Skipped`, whose message follows.
   private var awaitsMessage: (ofFailure: Bool, place: String)?
   private var skipReason: String?
   /// How many tests have failed without a banner before them, as under `--gtest_brief`, whose totals omit them.

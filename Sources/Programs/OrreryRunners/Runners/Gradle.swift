@@ -15,7 +15,10 @@ struct Gradle: Runner {
     /// The tests that have begun and not ended, with their lines.
     var running: [(name: String, line: Int)] = []
 
-    /// The summary counts each attempt, so it serves only if passes are not named.
+    /// The count of the task's tests; nil if the task has reported nothing.
+    ///
+    /// Gradle's summary line counts each attempt of a retried test, so it serves only if the output names no passed
+    /// test.
     var count: TestCount? {
       let namesPasses: Bool = outcomes.contains { $0 == .passed || $0 == .passedOnRetry }
       return outcomes.isEmpty ? summary : (namesPasses ? nil : summary) ?? TestCount(of: outcomes)
@@ -30,9 +33,9 @@ struct Gradle: Runner {
     "checkFormat",
   ]
 
-  /// The indentation of the current test task's header.
+  /// The indentation, in characters, of the latest `> Task` header; lines indented further are the output of tests.
   private var margin: Int = 0
-  /// The path of the task whose header came last, such as `:app:test`.
+  /// The path of the task that the output is about, such as `:app:test`, from the latest header or failure notice.
   private var current: String = ""
   private var tasks: SortedMap<String, TaskReport> = SortedMap()
   private var lastLine: Int = 0

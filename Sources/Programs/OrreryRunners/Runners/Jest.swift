@@ -18,15 +18,17 @@ struct Jest: Runner {
   /// What is known about one file of tests.
   private struct File {
     let path: String
-    /// The line at which it was first named.
+    /// The line number of the file's first `PASS` or `FAIL` header, which tells its tests from those of other files.
     let scope: Int
-    /// The indentation of its header's text.
+    /// The indentation, in characters, of the `PASS` or `FAIL` header of the test file.
     var margin: Int
-    /// The failed tests of its tree that have no report yet.
+    /// The tests that the file's `--verbose` listing marks as failed, and whose `●` failure reports have not come yet.
     var unreported: [TestID] = []
-    /// Its failed tests by their names; Jest repeats the reports after a long run.
+    /// The file's tests that have had a `●` failure report, by name; Jest repeats those reports after a long run.
     var reported: SortedMap<String, TestID> = SortedMap()
-    /// The tests that were tried again and have no outcome yet, each with its titles joined by spaces.
+    /// The file's tests that Jest has retried and that have no outcome yet.
+    ///
+    /// Each is named by the titles of its `describe` blocks and its own, joined by spaces.
     var retried: [(name: String, line: Int)] = []
   }
 
@@ -34,13 +36,13 @@ struct Jest: Runner {
   private var indices: SortedMap<String, Int> = SortedMap()
   /// The index of the file that is being reported.
   private var current: Int?
-  /// The titles around the current line of a tree, and the line that would continue it.
+  /// The `describe` titles that enclose the current line of a `--verbose` listing, and the number of its next line.
   private var tree: (titles: [String], nextLine: Int) = ([], 0)
-  /// The retries that precede the next header.
+  /// The tests named in `LOGGING RETRY ERRORS` lines, which Jest prints before the header of their file.
   private var retried: [(name: String, line: Int)] = []
   /// The outcomes that the output has named.
   private var outcomes: [TestResult.Status] = []
-  /// The number of failures that are no tests for Jest.
+  /// The number of `Test suite failed to run` reports, which Jest's count of tests leaves out.
   private var otherFailures: Int = 0
   /// The line of the notice that a test has ended the process.
   private var exitLine: Int?
@@ -84,7 +86,7 @@ struct Jest: Runner {
     }
   }
 
-  /// Settles a run that has not reached its totals.
+  /// At the end of the log, records what is known of a run that crashed, exited or hung before printing its totals.
   mutating func finish(_ transcript: inout Transcript) {
     if let exitLine {
       transcript.emit(.totals(TestCount(of: outcomes)), at: exitLine)
@@ -169,7 +171,7 @@ struct Jest: Runner {
     return true
   }
 
-  /// Records the tests that were tried again, and that neither a tree nor a report has named.
+  /// Records as passed on a retry the retried tests that neither a `--verbose` listing nor a failure report has named.
   private mutating func emitRetries(into transcript: inout Transcript) {
     for file in files {
       for (name, line) in file.retried {

@@ -19,7 +19,7 @@ package struct Listener: Sendable {
     [mocha, rspec].filter { text.has($0.path) }
   }
 
-  /// Whether the words of a command name a listener.
+  /// Whether a command mentions the path of a file that Orrery has Mocha or RSpec load to report each test.
   static func isLoaded(by words: [String]) -> Bool {
     words.contains { !mentioned(in: $0).isEmpty }
   }
@@ -29,6 +29,8 @@ package struct Listener: Sendable {
     command.contains("--") ? command : command + ["--require=./" + path]
   }
 
+  /// The script that Mocha loads to print a line whenever a test begins or ends.
+  ///
   /// Mocha's workers load it too, and pass their events on to the main process, which alone prints them.
   static let mocha: Listener = Listener(
     path: ".orrery/test/listener.cjs",
@@ -69,6 +71,8 @@ package struct Listener: Sendable {
 
       """#)
 
+  /// The script that RSpec loads to print a line whenever an example begins or ends.
+  ///
   /// Examples are numbered in the order of their definitions, which a random order of running does not change.
   static let rspec: Listener = Listener(
     path: ".orrery/test/listener.rb",

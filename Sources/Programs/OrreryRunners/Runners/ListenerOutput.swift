@@ -2,11 +2,13 @@ import Determinism
 import ProtocolKit
 import Text
 
-/// Reads the lines of a `Listener`, whose run encloses the output of the runner's own reporter.
+/// Reads the lines that Orrery's plug-in script for Mocha or RSpec prints whenever a test begins or ends.
+///
+/// The output of the framework's own reporter lies between the script's first and last line.
 struct ListenerOutput: Runner {
   static let name: String = "Mocha or RSpec"
 
-  /// One line of a listener.
+  /// The tab-separated fields of one line that Orrery's plug-in script for Mocha or RSpec prints about a test or a run.
   private struct Fields {
     let event: String
     let number: Int
@@ -15,7 +17,9 @@ struct ListenerOutput: Runner {
     let place: String
     let message: String
 
-    /// Reads a line, in which a reporter's progress signs may come first; nil if it is not a listener's.
+    /// Parses a line of Orrery's plug-in script for Mocha or RSpec; nil for any other line.
+    ///
+    /// Progress characters of the framework's own reporter, such as dots, may come first on the line.
     init?(_ text: String) {
       guard let rest = text.after(Listener.mark) else { return nil }
       let all: [String] = rest.utf8.split(
@@ -35,7 +39,7 @@ struct ListenerOutput: Runner {
   /// The number of the test that was last tried again.
   private var retried: Int?
   private var outcomes: [(number: Int, status: TestResult.Status)] = []
-  /// The failed and the skipped tests, in the order in which the reporter numbers its reports about them.
+  /// The failed and the skipped tests, in the order in which Mocha's or RSpec's own reporter numbers its reports.
   private var reported: (failed: [TestID], skipped: [TestID]) = ([], [])
   /// Whether the reporter is listing the skipped tests.
   private var listsSkips: Bool = false
@@ -82,7 +86,7 @@ struct ListenerOutput: Runner {
     settle(at: last, in: &transcript)
   }
 
-  /// Notes where the reporter's own reports begin, so that their text counts for the right test.
+  /// Reads a line of Mocha's or RSpec's own reporter, and notes which test a heading such as `1) adds` is about.
   private mutating func read(reporter line: OutputLine, into transcript: inout Transcript) {
     guard start != nil else { return }
     transcript.extendRun()

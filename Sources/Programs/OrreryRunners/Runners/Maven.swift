@@ -4,7 +4,7 @@ import Text
 struct Maven: Runner {
   /// The class that was summed up last; nil before the first of a run.
   private var lastClass: String?
-  /// How many of the failures that classes have counted are still to be reported.
+  /// How many of the failures that the per-class `Tests run:` lines have counted have not been named yet.
   private var owedFailures: Int = 0
   /// The names of the failures that the run has reported, among which its flaky tests are.
   private var failures: [String] = []
@@ -19,7 +19,7 @@ struct Maven: Runner {
       && !command.contains { ["-h", "--help", "-v", "--version"].contains($0) }
   }
 
-  /// Under `--quiet` a run without failures prints nothing.
+  /// Returns the command without `-q` and `--quiet`, under which a run without failures prints nothing.
   static func namingEveryTest(in command: [String]) -> [String] {
     command.filter { $0 != "-q" && $0 != "--quiet" }
   }
@@ -62,7 +62,9 @@ struct Maven: Runner {
     if transcript.isInRun { abandonClasses(in: &transcript) }
   }
 
-  /// Reads any other line, without its level such as `[INFO]`.
+  /// Reads a line that may announce a test class, the death of a forked JVM, or flaky tests.
+  ///
+  /// The text comes without its log level, such as `[INFO]`.
   private mutating func read(remark text: String, at line: Int, into transcript: inout Transcript) {
     if transcript.isInRun, let name = text.following("Running "), !name.has(" ") {
       open.append((name, line))
@@ -84,7 +86,9 @@ struct Maven: Runner {
     open = []
   }
 
-  /// Whether an entry of the list of flaky tests is about a test; Surefire 2 puts the class first once more.
+  /// Whether an entry of Surefire's list of flaky tests names the given test.
+  ///
+  /// Surefire 2 repeats the class's name before the test's.
   private static func entry(_ text: String, lists name: String) -> Bool {
     text == name || text.hasSuffix("." + name) || text.hasPrefix(name + "(")
   }

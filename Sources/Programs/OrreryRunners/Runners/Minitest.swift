@@ -13,7 +13,7 @@ struct Minitest: Runner {
   private static let signs: [(ending: String, status: TestResult.Status)] = [
     (" s = .", .passed), (" s = F", .failed), (" s = E", .failed), (" s = S", .skipped),
   ]
-  /// The first lines of a report are enough to tell its reason and its place.
+  /// How many lines of a failure or skip report are kept; the first ones tell its reason and its source location.
   private static let mostLines: Int = 4
 
   /// The report about a failed or skipped test.
@@ -23,17 +23,17 @@ struct Minitest: Runner {
     let isSkip: Bool
     let place: String?
     var lines: [String] = []
-    /// The number of the line that would continue it.
+    /// The number of the log line that would continue this report; a blank line ends the report.
     var nextLine: Int
   }
 
   /// The line of the banner; nil outside a run.
   private var start: Int?
-  /// The tests that have begun and have no sign yet.
+  /// The tests that have begun and whose result character (`.`, `F`, `E` or `S`) has not been printed yet.
   private var running: [(test: TestID, line: Int)] = []
   /// The tests that ran beside others, so that only the reports tell their outcomes.
   private var overlapped: [(test: TestID, line: Int)] = []
-  /// The number of tests that have begun and not ended; with threads it can exceed that of `running`.
+  /// The number of tests that have begun and not ended, including those that overlap on several threads.
   private var openCount: Int = 0
   private var isRetried: Bool = false
   private var retries: Int = 0
@@ -47,7 +47,9 @@ struct Minitest: Runner {
       && !command.hasOption(["-h", "--help"])
   }
 
-  /// A script with the name of a test may also use test-unit, or no framework at all.
+  /// Whether a command is `rails test`, or runs a Ruby script that is named like a test, such as `cart_test.rb`.
+  ///
+  /// Such a script may also use test-unit, or no framework at all.
   static func mayBeStarted(by command: [String]) -> Bool {
     guard command[0].programName == "ruby" else { return isStarted(by: command) }
     let script: String = command.dropFirst().first { $0.hasSuffix(".rb") }?.programName ?? ""
@@ -78,7 +80,7 @@ struct Minitest: Runner {
     }
   }
 
-  /// Settles a run that has not reached its totals.
+  /// Records what is known of a run that crashed, exited or hung before printing its totals.
   mutating func finish(_ transcript: inout Transcript) {
     guard let start else { return }
     settle(isComplete: false, in: &transcript)
@@ -87,7 +89,9 @@ struct Minitest: Runner {
     self = Minitest()
   }
 
-  /// Reads a line of a report, and returns whether it is one.
+  /// Reads a line if it belongs to the report of a failure or a skip, and returns whether it does.
+  ///
+  /// `scope` is the line number of the run's banner, which becomes part of each test's ID.
   private mutating func read(report line: OutputLine, scope: Int) -> Bool {
     let text: String = line.text
     if let isSkip = announcesSkip.take(), text.has("#"), text.hasSuffix(":") {
@@ -159,7 +163,9 @@ struct Minitest: Runner {
     return isSpec && names.count == 1 ? [parts.joined(separator: " = ")] : names
   }
 
-  /// Records what the reports say; a test that ran beside others has passed if a complete run has no report of it.
+  /// Records the failures and skips that Minitest has reported at the end of a run.
+  ///
+  /// A test that ran in parallel with others has passed if the run is complete and has no report about it.
   private func settle(isComplete: Bool, in transcript: inout Transcript) {
     for report in reports {
       if report.isSkip {

@@ -11,7 +11,7 @@ struct Mocha: Runner {
     let line: Int
     let name: String
     let status: TestResult.Status
-    /// The number of a failure's report.
+    /// The number, as in `2) adds`, under which Mocha later prints the failure's report; nil unless the test failed.
     var report: Int?
   }
 
@@ -29,20 +29,24 @@ struct Mocha: Runner {
   private static let indentationOfLevel: Int = 2
   /// The indentation that the lines of a report's title have beyond their level.
   private static let indentationOfTitles: Int = 5
-  /// So many empty lines follow the last report.
+  /// The number of empty lines that Mocha prints after its last failure report.
   private static let blankLinesAtEnd: Int = 3
-  /// The first frames are enough to find the test's own.
+  /// How many stack frames of a failure are kept; the first ones are enough to find the test's own source line.
   private static let mostFrames: Int = 5
 
   private var results: [Result] = []
   /// The titles of the suites around the current line, outermost first.
   private var suites: [String] = []
-  /// The lines at which a tree may begin, each with the index of its first result; two empty lines make it sure.
+  /// The lines at which Mocha's indented listing of tests may begin, each with the index of its first result.
+  ///
+  /// A start is sure if two empty lines precede it.
   private var starts: [(line: Int, index: Int, isSure: Bool)] = []
   private var previousLine: Int = 0
   /// Whether the lines are those of an object that a test has printed.
   private var isInObject: Bool = false
-  /// The line of the first test that passed in a suite of a tree that looks like no other runner's.
+  /// The line number of the first passed test inside a suite whose format only Mocha prints; nil before it.
+  ///
+  /// It shows that the output is Mocha's even if no totals follow.
   private var firstSureLine: Int?
   /// The totals, and the number of their first line; nil before them.
   private var totals: (count: TestCount, line: Int)?
@@ -125,7 +129,9 @@ struct Mocha: Runner {
     }
   }
 
-  /// Keeps the latest tree that has as many passes as the totals, and no result if there is none.
+  /// Keeps only the results of the latest listing of tests that has as many passes as Mocha's totals, or else none.
+  ///
+  /// Any other listing may be something that a test has printed.
   private mutating func keepOwnResults() {
     var (passes, end): (Int, Int) = (0, results.count)
     for start in starts.reversed() {

@@ -58,7 +58,7 @@ struct Nextest: Runner {
 
   static var name: String { "cargo nextest" }
 
-  /// Makes nextest name the skipped tests too.
+  /// The environment variable that makes nextest name the skipped tests too.
   static var variables: [RunnerVariable] {
     [RunnerVariable(name: "NEXTEST_STATUS_LEVEL", value: "skip", separator: nil)]
   }

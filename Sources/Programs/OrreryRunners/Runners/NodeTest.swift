@@ -17,9 +17,9 @@ struct NodeTest: Runner {
   /// The runner's own totals, in which a test with subtests counts too.
   private var totals: TestCount = TestCount()
   private var suiteCount: Int = 0
-  /// The line that ends the totals; nil before it.
+  /// The number of the `duration_ms` line, which ends the totals; nil before it.
   private var end: Int?
-  /// The index of the first result that the list after the totals may still repeat; nil before that list.
+  /// The index of the result at which to start matching the next entry of the `failing tests:` list; nil before it.
   private var nextRepeated: Int?
   private var repetitions: [(test: TestID, line: Int)] = []
   /// Whether a duration had a fraction of a millisecond, which other runners with these signs do not print.
@@ -90,7 +90,9 @@ struct NodeTest: Runner {
     end = line.number
   }
 
-  /// Links an entry of the final list, which is in the order of the results, and returns whether it has one.
+  /// Matches an entry of the final `failing tests:` list to an earlier failed result, and returns whether it found one.
+  ///
+  /// The list is in the order of the results.
   private mutating func repeats(_ name: String, at line: OutputLine) -> Bool {
     let isMeant = { (result: ResultTree.Result) -> Bool in
       result.status == .failed && !result.hasOwnFailure && result.name == name

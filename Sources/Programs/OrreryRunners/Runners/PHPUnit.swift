@@ -12,7 +12,7 @@ struct PHPUnit: Runner {
   ]
   private static let serviceMark: String = "##teamcity["
   private static let dataSet: String = " with data set "
-  /// The first lines of a report are enough to tell its reason and its place.
+  /// How many lines of a failure or skip report are kept; the first ones tell its reason and its source location.
   private static let mostLines: Int = 8
 
   /// A failed or skipped test, with the lines of its report.
@@ -25,7 +25,9 @@ struct PHPUnit: Runner {
 
   /// The line of the banner; nil outside a run.
   private var start: Int?
-  /// The latest line that shows tests running; the banner alone is also printed by `--version`.
+  /// The number of the latest line that shows tests running; nil before the first.
+  ///
+  /// The banner does not show that, since `--version` prints it too.
   private var lastProgress: Int?
   private var className: String = ""
   /// The test that has begun and not ended, and whether it has failed or was skipped.
@@ -71,7 +73,7 @@ struct PHPUnit: Runner {
     }
   }
 
-  /// Settles a run that has not reached its totals.
+  /// Records what is known of a run that crashed, exited or hung before printing its totals.
   mutating func finish(_ transcript: inout Transcript) {
     if let start, let lastProgress {
       transcript.emit(.unfinished(running?.test ?? .unnamed(at: start)), at: lastProgress)
@@ -144,7 +146,9 @@ struct PHPUnit: Runner {
     return value
   }
 
-  /// Reads a line of the default output.
+  /// Reads a line of PHPUnit's output without `--teamcity`: progress, or a numbered list of failed or skipped tests.
+  ///
+  /// `scope` is the line number of the run's banner, which becomes part of each test's ID.
   private mutating func read(list line: OutputLine, scope: Int, into transcript: inout Transcript) {
     let text: String = line.text
     if text.hasPrefix("There w"), text.hasSuffix(":") {

@@ -13,13 +13,13 @@ struct Prove: Runner {
     var stream: TAPStream
     /// The reason, if the whole file was skipped.
     var skipReason: String?
-    /// The numbers of its failed top-level tests.
+    /// The TAP numbers of the file's failed top-level tests, as the summary of `prove` lists them.
     var failedNumbers: [Int] = []
-    /// Why its TAP is incomplete or malformed.
+    /// The reason that `prove` gives for finding the file's TAP output incomplete or malformed; nil if it gives none.
     var parseError: String?
-    /// The summary's words about its exit code or signal.
+    /// The line of the summary of `prove` about the test file's nonzero exit code or signal; nil if there is none.
     var badStatus: String?
-    /// The last line before its own that was neither TAP nor a diagnostic, such as the message of `die`.
+    /// The last line before the file's result that was neither TAP nor a diagnostic, such as the message of `die`.
     let lastError: String?
 
     var id: TestID { TestID(name: path, scope: stream.start) }
@@ -28,17 +28,19 @@ struct Prove: Runner {
   /// What a test has written about its failure, beginning with `# Failed test 'name'`.
   private struct Diagnostic {
     let line: Int
-    /// Empty for a test without a description.
+    /// The failed test's description; empty if it has none.
     let name: String
     let isTopLevel: Bool
-    /// The index of the file whose line came next, which is the test's own unless files run in parallel.
+    /// The index of the test file whose result line `prove` printed next after this diagnostic.
+    ///
+    /// That is the failed test's own file, unless files run in parallel.
     let nextFile: Int
     var path: String?
     var frames: [String] = []
     var details: [String] = []
   }
 
-  /// The first few lines of a diagnostic have the values that differ.
+  /// How many lines of a failed test's diagnostic are kept; the first few have the values that differ.
   private static let mostDetails: Int = 3
   /// A range in the summary is cut to this many tests, so that a garbled one cannot fill the memory.
   private static let longestRange: Int = 100_000
@@ -48,7 +50,7 @@ struct Prove: Runner {
   private var diagnostics: [Diagnostic] = []
   /// Whether the previous line belonged to the latest diagnostic.
   private var isInDiagnostic: Bool = false
-  /// Whether the lines are the TAP of the latest file.
+  /// Whether the lines being read are the TAP output of the latest test file, which `prove -v` prints below its name.
   private var isInFile: Bool = false
   /// The index of the file that the summary is about; nil outside the summary.
   private var summarised: Int?
@@ -92,7 +94,9 @@ struct Prove: Runner {
     }
   }
 
-  /// Settles a run that has not reached its totals; the file that was running has no line yet.
+  /// Records what is known of a run that crashed, exited or hung before printing its totals.
+  ///
+  /// `prove` has not named the file that was running yet, so an unnamed test is recorded as unfinished.
   mutating func finish(_ transcript: inout Transcript) {
     guard transcript.isInRecognisedRun, let last = files.last?.stream.lastLine else { return }
     settle(total: nil, at: last, in: &transcript)
@@ -172,7 +176,9 @@ struct Prove: Runner {
     }
   }
 
-  /// Records the events of all files; `total` is the runner's count of top-level tests.
+  /// Records the outcomes of all test files and their tests, and the totals at line number `end`.
+  ///
+  /// `total` is the number of top-level tests by the count of `prove`; nil if it has printed none.
   private mutating func settle(total: Int?, at end: Int, in transcript: inout Transcript) {
     var owned: [[Diagnostic]] = files.map { _ in [] }
     for diagnostic in diagnostics {
@@ -207,7 +213,9 @@ struct Prove: Runner {
       })
   }
 
-  /// Records the outcome that a file has apart from its tests, and returns it if it has one.
+  /// Records the outcome of a test file that was skipped as a whole, or has failed other than through its tests.
+  ///
+  /// It returns that outcome, or an empty array if the file has none of its own.
   private static func emitOutcome(of file: File, into transcript: inout Transcript)
     -> [TestResult.Status]
   {

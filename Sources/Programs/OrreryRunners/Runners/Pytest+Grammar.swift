@@ -18,9 +18,10 @@ extension Pytest {
 
   static var name: String { "pytest" }
 
-  /// A verbosity of 1 names each test as it begins, and 2 leaves that after a `-q` in a script.
+  /// The environment variable that makes pytest name each test as it begins, and list the outcomes in its summary.
   ///
-  /// Since pytest 8 the names have a setting of their own, which no `-q` changes.
+  /// A verbosity of 1 would do, but 2 still leaves 1 after a `-q` in a script. Since pytest 8 the names have a setting
+  /// of their own, which no `-q` changes.
   static var variables: [RunnerVariable] {
     let options: String = "--verbosity=2 -o verbosity_test_cases=1 \(summaryOption)"
     return [RunnerVariable(name: "PYTEST_ADDOPTS", value: options)]
@@ -63,7 +64,7 @@ extension Pytest {
     return shortened(whole)
   }
 
-  /// A test's name without the way from the folder in which pytest was started to the scenario's.
+  /// A test's name without any leading path up to `scenario/`, the folder that holds the user's files in a simulation.
   static func shortened(_ name: String) -> String { name.after("scenario/") ?? name }
 
   /// The test in a line of the summary such as `SUBFAILED(i=1) a.py::test_pay - boom`; nil for any other line.

@@ -3,12 +3,13 @@ import Text
 
 /// Reads the output of pytest: a banner, progress signs, a report for each failure, a summary, and the totals.
 ///
-/// The summary names tests, and with `-v` the progress does too. What a test printed stands among the progress signs, or in its report after a
-/// line such as `--- Captured stdout call ---`, and may even be the whole output of another pytest.
+/// The summary names tests, and with `-v` the progress does too. What a test printed stands among the progress signs,
+/// or in its report after a line such as `--- Captured stdout call ---`, and may even be the whole output of another
+/// pytest.
 struct Pytest: Runner {
   /// The part of the output that is being read.
   private enum Section {
-    /// Outside a run, or among its progress signs.
+    /// Outside a run of pytest, or in the part where it shows progress, as in `..F. [100%]`.
     case progress
     case reports
     case capturedOutput
@@ -24,15 +25,15 @@ struct Pytest: Runner {
   private var start: Int = 1
   /// Whether a test of the latest run has printed, so that the totals which ended the run may be a test's too.
   private var hasCapturedOutput: Bool = false
-  /// The width of the rule above the reports; pytest pads each title to it.
+  /// The length in characters of the `=== FAILURES ===` or `=== ERRORS ===` line, to which pytest pads report titles.
   private var width: Int = 0
-  /// Whether the current reports are about tests that did not fail, as under `-rP`.
+  /// Whether the section being read shows the output of tests that did not fail, as under `-rP`.
   private var reportsPasses: Bool = false
-  /// The titles of the reports that no line of the summary has claimed yet.
+  /// The titles of failure reports, as in `___ test_pay ___`, that are not yet matched to a line of the short summary.
   private var titles: [(text: String, line: Int)] = []
   /// What the latest run has said about its tests.
   private var session: PytestSession = PytestSession(start: 0)
-  /// The runs before it.
+  /// What each run of pytest before the latest one in the log has said about its tests.
   private var earlier: [PytestSession] = []
 
   mutating func read(_ line: OutputLine, into transcript: inout Transcript) {

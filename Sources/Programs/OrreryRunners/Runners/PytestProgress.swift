@@ -20,14 +20,14 @@ struct PytestProgress {
     case retry = "RETRY"
   }
 
-  /// One mention of a test; a failed teardown and a retry each have another.
+  /// One appearance of a test in the output of `pytest -v`; a failed teardown and a retry each add another.
   struct Attempt {
     let name: String
     let line: Int
     var word: Word?
     /// Why the test was skipped or expected to fail; pytest cuts a long reason, and ends it with three dots.
     var reason: String?
-    /// Whether the result stood apart from other text, and so was hardly part of something printed.
+    /// Whether the result word, such as `PASSED`, stood apart from other text, and so is hardly a test's own output.
     var isCertain: Bool = false
   }
 
@@ -87,7 +87,7 @@ struct PytestProgress {
     return true
   }
 
-  /// Reads what follows the name of the latest test, in its own line or a later one.
+  /// Looks for the latest test's result, such as `PASSED`, in the text after its name or in a later line.
   private mutating func read(result text: String, at line: Int) {
     guard let last = attempts.last else { return }
     if text.hasPrefix("SUBFAIL") { return subtestFailures.append((last.name, line)) }

@@ -18,13 +18,13 @@ struct PytestSession {
   /// All that the run says about a test.
   private struct Record {
     let test: TestID
-    /// The line at which the progress gives the test its outcome; nil if it gives none.
+    /// The number of the line at which `pytest -v` names the test in its live results; nil if those give it no outcome.
     var line: Int?
     var words: [PytestProgress.Word] = []
     var reason: String?
-    /// How many failures the progress shows.
+    /// How many failures of the test or its subtests `pytest -v` has shown while the tests ran.
     var shown: Int = 0
-    /// How many failures the summary lists.
+    /// How many failures of the test or its subtests pytest's short summary lists.
     var listed: Int = 0
     var hasFailedBody: Bool = false
     var hasFailedSubtest: Bool = false
@@ -54,7 +54,7 @@ struct PytestSession {
 
   var hasTotals: Bool { totals != nil }
 
-  /// Forgets any earlier summary and totals, which a test has printed.
+  /// Notes the start of pytest's short summary, and discards any earlier summary and totals as the output of a test.
   mutating func beginSummary() { (hasSummary, totals, summary, skips) = (true, nil, [], []) }
 
   mutating func read(totals line: OutputLine) { (hasSummary, totals) = (true, line) }
@@ -90,7 +90,9 @@ struct PytestSession {
     skips.append((file, reason, line))
   }
 
-  /// The events that the lines of the summary have not given: the outcomes in the progress, and the totals.
+  /// The outcomes that `pytest -v` has shown while the tests ran, and the totals, each with its line number.
+  ///
+  /// The events of the short summary's own lines are recorded as those are read, and so are not among them.
   var events: [Transcript.Entry] {
     // Other programs print lines that look like a test's name too.
     let isPytest: Bool = hasBanner || hasSummary || progress.attempts.contains(where: \.isCertain)
@@ -151,7 +153,7 @@ struct PytestSession {
     }
   }
 
-  /// The outcome of each test in the progress, unless the summary has it as failed.
+  /// The outcome that `pytest -v` has shown for each test, except for the tests that the short summary lists as failed.
   private func outcomes(of records: [Record]) -> [Transcript.Entry] {
     // If the summary has all failures that the totals count, any other was printed by a test.
     let listed: Int = records.reduce(0) { $0 + $1.listed }
@@ -210,7 +212,7 @@ struct PytestSession {
     return blamed + [Transcript.Entry(line: last.line, event: .totals(count))]
   }
 
-  /// Turns the totals into a count of tests.
+  /// Converts pytest's final totals, which count a test's teardown and subtests separately, into a count of tests.
   private func count(of records: [Record], with outcomes: [Transcript.Entry], in totals: OutputLine)
     -> TestCount
   {

@@ -8,22 +8,22 @@ struct RSpec: Runner {
     let line: Int
     let name: String
     let isPending: Bool
-    /// The lines before the backtrace.
+    /// The first lines of the failure's message, which precede the backtrace.
     var details: [String] = []
-    /// The lines that begin with `#`: the backtrace, which for a pending example follows the reason.
+    /// The report's lines that begin with `#`, without it: the backtrace, after the reason if the example is pending.
     var comments: [String] = []
   }
 
-  /// The first lines of a report are enough to tell its reason and its place.
+  /// How many lines are kept of a report's message, and of its backtrace; the first tell the reason and the location.
   private static let mostLines: Int = 4
   private static let titleIndentation: Int = 2
 
-  /// Whether the totals have been printed, so that the commands are the runner's own.
+  /// Whether the totals have been printed, so that later rerun commands such as `rspec ./a_spec.rb:3` are RSpec's own.
   private var hasTotals: Bool = false
-  /// Whether the current section lists the pending examples or the failed ones; nil outside both.
+  /// True in RSpec's section of pending examples, false in that of failed ones, and nil outside both.
   private var listsPending: Bool?
   private var reports: [Report] = []
-  /// The reports of failures whose commands have not come yet; both are in the same order.
+  /// The failure reports not yet matched to the rerun commands that RSpec prints, in the same order, after its totals.
   private var failures: ArraySlice<Report> = []
   /// The files that raised an error when they were loaded.
   private var brokenFiles: [(path: String, line: Int)] = []

@@ -6,21 +6,21 @@ import ProtocolKit
 /// A group is no test, since it passes even if all its members are skipped, and fails whenever one of them does.
 /// It has an outcome only if it has failed for a reason of its own, such as a hook.
 struct ResultTree {
-  /// One line that reports a test or a group.
+  /// One line of a runner's output that gives the result of a test, or of a suite or parent test that contains others.
   struct Result {
     let line: Int
     let indentation: Int
     var name: String
-    /// Nil if the line proves nothing.
+    /// The outcome that the line reports; nil if it proves none, as for an empty suite that looks like a pass.
     var status: TestResult.Status?
     var skipReason: String?
     /// The names of the groups around it, outermost first.
     var groups: [String] = []
     /// Whether the line may be something that a test has printed.
     var isDoubtful: Bool = false
-    /// Whether the further indented results right before it are its members.
+    /// Whether the further indented results right before this one are its subtests.
     var ownsPrecedingResults: Bool = true
-    /// Whether the runner has said that it did not merely fail with its members.
+    /// Whether the runner has said that this test or suite failed for its own reason, not only through its subtests.
     var hasOwnFailure: Bool = false
 
     var id: TestID { TestID(name: name, scope: line) }
@@ -28,7 +28,9 @@ struct ResultTree {
 
   var results: [Result] = []
 
-  /// Records an event for each result, and returns the number of tests; `file` heads the names of their suites.
+  /// Records an event for each result, and returns the count of tests by outcome.
+  ///
+  /// `file`, if given, becomes the first component of each test's suite name.
   func emit(in file: String? = nil, into transcript: inout Transcript) -> TestCount {
     let statuses: [TestResult.Status?] = statusesOfTests
     for (result, status) in zip(results, statuses) {

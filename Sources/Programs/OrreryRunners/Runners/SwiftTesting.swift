@@ -7,13 +7,13 @@ import Text
 /// Its own lines name a test without its suite, so namesakes share one outcome. The lines that `SwiftTestScript`
 /// makes of its event stream have each test's full identifier.
 struct SwiftTesting: Runner {
-  /// A line about one test, such as its start or its result.
+  /// A parsed line of Swift Testing's output about one test, such as its start or its result.
   private struct Remark {
     let symbol: Character
     let test: TestID
-    /// Where the test is declared; only a full identifier tells.
+    /// Where the test is declared; nil if the line has only the test's name, and not its identifier with file and line.
     let place: (file: String, line: Int)?
-    /// The text after the name.
+    /// The text after the test's name, such as `started.` or `passed after 0.1 seconds.`.
     let predicate: String
   }
 
@@ -31,7 +31,7 @@ struct SwiftTesting: Runner {
   private var failedNames: SortedMap<String, Bool> = SortedMap()
   private var outcomes: [TestResult.Status] = []
   private var trap: SwiftTrap?
-  /// The latest line that is this runner's; zero outside a run.
+  /// The number of the latest log line that Swift Testing has printed; zero outside a run.
   private var lastLine: Int = 0
 
   mutating func read(_ line: OutputLine, into transcript: inout Transcript) {
@@ -64,7 +64,9 @@ struct SwiftTesting: Runner {
     if !outcomes.isEmpty { transcript.emit(.totals(TestCount(of: outcomes)), at: lastLine) }
   }
 
-  /// The running test in whose text the program has trapped, which clears the others that ran beside it.
+  /// The running test that is declared closest above the source line of a fatal error; nil if there is none.
+  ///
+  /// It alone is blamed for the crash, and not the tests that ran in parallel with it.
   private var trappedTest: (remark: Remark, line: Int)? {
     guard let trap else { return nil }
     let above: [(remark: Remark, line: Int)] = starts.filter { start in
@@ -156,7 +158,9 @@ struct SwiftTesting: Runner {
     return nil
   }
 
-  /// Takes the place of the declaration off a full identifier, since any edit moves it.
+  /// Builds the parsed form of a line about a test from the test's name and the text after that.
+  ///
+  /// A trailing `/File.swift:line:column` is split off the name, since any edit of the file changes it.
   private static func remark(on name: String, saying predicate: String, with symbol: Character)
     -> Remark
   {

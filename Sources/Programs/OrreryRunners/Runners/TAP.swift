@@ -62,7 +62,7 @@ struct TAP: Runner {
     self = TAP()
   }
 
-  /// Records the results of a stream that has ended.
+  /// Records the results of one TAP producer whose output has ended, and its totals if it has a plan or Node's totals.
   private func settle(_ stream: TAPStream, in transcript: inout Transcript) {
     let tree: ResultTree = stream.realResults
     let count: TestCount = tree.emit(into: &transcript)

@@ -6,11 +6,11 @@ import Text
 /// Each `ok` or `not ok` line is a test of its own, even if its description repeats. Comments and blocks of YAML are
 /// diagnostics. The protocol lets tests print any other line, also after the last result.
 struct TAPStream {
-  /// The number of its first line.
+  /// The number of the log line at which this TAP output begins.
   let start: Int
-  /// The indentation of its top-level lines.
+  /// The indentation, in characters, of the top-level lines of this TAP output.
   let margin: Int
-  /// The number of top-level tests that it promises.
+  /// The number of top-level tests that the plan line, such as `1..4`, announces; nil until it has been read.
   private(set) var plan: Int?
   private(set) var topLevelCount: Int = 0
   /// The number of top-level results whose numbers count up from 1.
@@ -23,7 +23,9 @@ struct TAPStream {
   /// The lines of the passes that have neither a number nor a dash, and so count only under a plan.
   private var informalLines: [Int] = []
   private var hasNestedPlan: Bool = false
-  /// The index of the first result that neither a nested plan nor a top-level result has followed.
+  /// The index of the first result that neither a subtest's plan line nor a top-level result has followed yet.
+  ///
+  /// The next such plan confirms that the results from here on are real, and not something that a test has printed.
   private var firstUnvouched: Int = 0
   /// The indentation of the block of YAML that is being read; nil outside one.
   private var yamlIndentation: Int?
@@ -38,7 +40,7 @@ struct TAPStream {
   var isEmpty: Bool { tree.results.isEmpty }
   /// Whether its latest result is a failure.
   var endsWithFailure: Bool { tree.results.last?.status == .failed }
-  /// The number of the line with its latest result, or else of its first line.
+  /// The number of the log line with the latest result, or of the first line of this TAP output if it has no result.
   var lastLine: Int { tree.results.last?.line ?? start }
 
   /// Reads a line if it belongs to a block of YAML, and returns whether it does.
@@ -76,7 +78,10 @@ struct TAPStream {
     }
   }
 
-  /// Adds a result, which is doubtful if it lacks the next number, or a subtest's header or plan.
+  /// Adds an `ok` or `not ok` line, and marks it if it may be something that a test has printed.
+  ///
+  /// That is so for a top-level result whose number is missing or skips ahead, and for an indented one without an
+  /// earlier subtest header or nested plan.
   mutating func add(_ result: TAPLine, in line: OutputLine) {
     let isNested: Bool = line.indentation > margin
     let isDoubtful: Bool =

@@ -42,7 +42,7 @@ struct TestUnit: Runner {
     }
   }
 
-  /// Settles a run that has not reached its totals.
+  /// Records the running test as unfinished if the run crashed, exited or hung before printing its totals.
   mutating func finish(_ transcript: inout Transcript) {
     guard let start else { return }
     let last: Int = running?.line ?? transcript.runs.last?.last ?? start
@@ -50,7 +50,9 @@ struct TestUnit: Runner {
     self = TestUnit()
   }
 
-  /// Reads a line of a report, and returns whether it is one.
+  /// Reads a line if it belongs to the report of a failed, pending or omitted test, and returns whether it does.
+  ///
+  /// `scope` is the line number of the run's banner, which becomes part of each test's ID.
   private mutating func read(report line: OutputLine, scope: Int, into transcript: inout Transcript)
     -> Bool
   {
@@ -76,7 +78,9 @@ struct TestUnit: Runner {
     return true
   }
 
-  /// Reads a line after the title of a failed assertion, whose message follows its backtrace and its source.
+  /// Looks for a failed assertion's message in a line below the report's title; returns false if none is awaited.
+  ///
+  /// The message comes after the backtrace and the quoted source code.
   private mutating func read(explanation line: OutputLine, into transcript: inout Transcript)
     -> Bool
   {

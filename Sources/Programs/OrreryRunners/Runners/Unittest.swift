@@ -80,7 +80,7 @@ struct Unittest: Runner {
     if let last = entries.last { transcript.emit(.totals(count), at: last.line) }
   }
 
-  /// Ends the run at its verdict, such as `FAILED (failures=1, skipped=2)`.
+  /// Ends the run at its last line, such as `FAILED (failures=1, skipped=2)`; `total` is the number in `Ran 3 tests`.
   private mutating func end(with verdict: String, total: Int, in transcript: inout Transcript) {
     let printed: [Int] = titles.filter { !$0.hasRule }.map(\.line)
     if let first = printed.first, printed.count < titles.count || verdict.hasPrefix("OK") {

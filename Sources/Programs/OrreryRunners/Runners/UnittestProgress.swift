@@ -102,7 +102,9 @@ struct UnittestProgress {
     attempts[attempts.count - 1] = attempt
   }
 
-  /// The outcomes in a run that has reached its end, apart from those of the tests with reports, in sorted order.
+  /// The outcomes of the tests of a finished run, except for the tests named in `reported`.
+  ///
+  /// Those have failure reports of their own, and their names must be sorted.
   func events(besides reported: [String]) -> [Transcript.Entry] {
     var isReported: SortedMap<String, Bool> = SortedMap()
     for name in reported { isReported[name] = true }

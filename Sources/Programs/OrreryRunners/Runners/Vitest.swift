@@ -16,7 +16,7 @@ struct Vitest: Runner {
   private var isInFailedSuites: Bool = false
   /// The failed files and suites, which Vitest's count of tests leaves out.
   private var failedSuites: [String] = []
-  /// The failures of the verbose reporter by their names, until the list confirms them.
+  /// The tests that the verbose reporter has marked as failed, by name, until the final `Failed Tests` list names them.
   private var unlisted: SortedMap<String, [TestID]> = SortedMap()
   private var listed: SortedMap<String, TestID> = SortedMap()
   /// The file whose tests the default reporter is showing.
@@ -57,7 +57,7 @@ struct Vitest: Runner {
     }
   }
 
-  /// Settles a run that has not reached its totals.
+  /// Records what is known of a run that crashed, exited or hung before printing its totals.
   mutating func finish(_ transcript: inout Transcript) {
     defer { self = Vitest() }
     guard let lastResult else { return }

@@ -1,6 +1,6 @@
 /// The outcomes of a test program that stands in for its tests, because its output blames or names none of them.
 enum WholeProgram {
-  /// The events of a program that has failed.
+  /// The events that count a failed test program as one failed test, with the given ID and reason.
   static func failure(as test: TestID, because reason: FailureReason? = nil) -> [TestEvent] {
     [.failed(test, .sincePreviousResult), .totals(TestCount(ran: 1, failed: 1))]
       + (reason.map { [.explained(test, $0)] } ?? [])

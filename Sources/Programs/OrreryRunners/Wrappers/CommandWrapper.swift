@@ -2,13 +2,13 @@
 package struct CommandWrapper: Equatable, Sendable {
   /// What a wrapper does before it runs the rest.
   package enum Kind: Equatable, Sendable {
-    /// It changes variables, as `env` does.
+    /// A wrapper that changes environment variables, as `env` does.
     case environment(EnvironmentChange)
-    /// It limits the time or the priority, which is of no concern to a build.
+    /// A wrapper that limits the time or the priority, as `timeout` and `nice` do, which is of no concern to a build.
     case limit
-    /// It installs the project's packages first, as `uv run` does.
+    /// The wrapper `uv run`, which installs the project's Python packages first.
     case uv
-    /// It finds the program among a project's packages, or measures its coverage.
+    /// A wrapper that finds the program among a project's packages, like `npx`, or measures its coverage, like `c8`.
     case launcher
   }
 
@@ -74,7 +74,9 @@ package struct CommandWrapper: Equatable, Sendable {
     (kind, words) = (syntax.kind, Array(command[..<end]))
   }
 
-  /// The wrapper's words with the runners' variables put back where it would have replaced or removed them.
+  /// The wrapper's arguments, followed by assignments that restore any of `variables` that it would replace or remove.
+  ///
+  /// Those are the environment variables through which Orrery passes options to test runners.
   package func words(keeping variables: [RunnerVariable]) -> [String] {
     guard case .environment(let change) = kind else { return words }
     let lost: [RunnerVariable] = variables.filter { change.decides($0.name) }

@@ -7,7 +7,7 @@ struct PackageScript {
 
   private let words: [String]
   private let name: String
-  /// What the script gets from the command.
+  /// The command's further arguments, which the package manager appends to the script.
   private let arguments: [String]
   /// Whether further arguments need `--` before them, without which npm would take them for its own.
   private let needsSeparator: Bool
@@ -39,7 +39,10 @@ struct PackageScript {
     (words, needsSeparator, runsPrograms) = (command, isNpm && !rest.contains("--"), !isNpm)
   }
 
-  /// Returns the command with the options that make the script's runner name every test, if they can stand last.
+  /// Returns the command with the options that make the script's test runner print every test's name.
+  ///
+  /// It is unchanged if they would not work at its end. `scripts` gives the text of a script in `package.json` by its
+  /// name.
   func namingEveryTest(scripts: (String) -> String?) -> [String] {
     let last: [String]? = scripts(name).map(Self.lastCommand) ?? (runsPrograms ? [name] : nil)
     guard let last, !last.isEmpty else { return words }
@@ -55,7 +58,9 @@ struct PackageScript {
     return added.isEmpty ? words : words + (needsSeparator ? ["--"] : []) + added
   }
 
-  /// The words that `named` has beyond a command; none if they would mean something else at its end.
+  /// The arguments that `named`, a copy of a command with options inserted, has beyond the original command.
+  ///
+  /// The result is empty if they would mean something else when appended at the command's end.
   private static func appendable(of named: [String], to command: [String]) -> [String] {
     var (added, unmatched): ([String], ArraySlice<String>) = ([], command[...])
     for word in named {
@@ -93,6 +98,6 @@ struct PackageScript {
     return quote == nil && !words.contains(shellSyntax) ? words + (word.map { [$0] } ?? []) : nil
   }
 
-  /// A word that no script can have, and which stands for syntax of the shell among the words of a command.
+  /// A placeholder that marks shell syntax, such as a pipe, in a script's list of words; no real word can equal it.
   private static let shellSyntax: String = "\0"
 }
