@@ -139,9 +139,9 @@ extension Moment {
 }
 
 extension TraceEvent {
-  /// A moment before everything that programs did during this event.
+  /// A moment before everything that the simulated programs did while the simulator processed this event.
   var start: Moment { moment(serial: .min) }
-  /// A moment after everything that programs did during this event.
+  /// A moment after everything that the simulated programs did while the simulator processed this event.
   var end: Moment { moment(serial: .max) }
 
   private func moment(serial: Int) -> Moment {

@@ -16,13 +16,15 @@ struct Datum {
   let call: CapturedRun.Call
   /// What the failure report calls the value, such as `the value 7` or `job 29`.
   let name: String
-  /// The word and the number by which a log line or a message may mention the value.
+  /// The phrase, such as `job 29` or `value 7`, by which a log line or a message may mention this client-written value.
   let mention: NumberedName
-  /// The request that carried the value to a server; if no request shows its digits, the operation's last request.
+  /// The client's request that carried the written value to a server.
+  ///
+  /// If no request of the writing operation contains the value's digits, it is that operation's last request.
   let carrier: CapturedMessage
   /// Byte strings that identify the value wherever they occur; empty if it can be recognised only by its digits.
   private(set) var marks: [[UInt8]] = []
-  /// The value in decimal ASCII digits.
+  /// The integer that the client wrote, in decimal ASCII digits.
   private let digits: [UInt8]
 
   /// Finds the value that a run's violation is about; returns nil unless it is about a single written value.
@@ -82,7 +84,8 @@ struct Datum {
       || ArraySlice(carrier.text.utf8).index(ofNumber: digits) != nil
   }
 
-  /// Whether the value is recognised by a single digit, which may well match by chance.
+  /// Whether this client-written value can be recognised in messages and files only by a single digit, which may well
+  /// match by chance.
   var isDoubtful: Bool { hasOnlyDigits && digits.count == 1 }
 
   /// The index at which the value first occurs in some bytes; nil if it does not occur.

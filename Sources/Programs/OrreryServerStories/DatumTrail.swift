@@ -5,38 +5,42 @@ import ProtocolKit
 
 /// The messages between servers and the disk writes that carried one client-written value, until the violation showed.
 struct DatumTrail {
-  /// A write to a node's disk, with the file offset of the tracked value.
+  /// A write to a node's disk, with the file offset at which it stored the client-written value that is being traced.
   typealias Write = (node: Int, write: CapturedDisk.Write, offset: Int)
 
-  /// How many messages are kept, the first and the last ones; more would not fit into a story.
+  /// How many of the messages that carried the traced value are kept, the first and the last ones; more would not fit
+  /// into a failure report.
   private static let mostMessages: Int = 8
-  /// How many writes are kept for each node; a server usually has a log, a data file and an index.
+  /// How many disk writes of the traced value are kept for each node; a server usually has a log, a data file and an
+  /// index.
   private static let mostFiles: Int = 3
-  /// How soon after receiving the tracked value a node must send or write it, for a match of mere digits to count.
+  /// How soon after receiving a client-written value a node must send or store it for that to count as a copy, if the
+  /// value has no unique ID and is recognised only by its digits or by timing.
   ///
   /// A longer time would follow slower replication, and admit more matches by chance.
   private static let soon: Nanoseconds = .seconds(1)
 
   let datum: Datum
-  /// The period in which the server handled the tracked value: from its request's arrival to the operation's last
-  /// reply.
+  /// The period in which a server handled the client's write that is being traced: from the request's arrival to the
+  /// last reply of that client operation.
   let service: ClosedRange<Moment>
-  /// The messages that carried the tracked value from server to server, in order.
+  /// The messages that carried the client-written value under investigation from server to server, in order.
   private(set) var messages: [CapturedMessage] = []
-  /// The disk writes that stored the tracked value.
+  /// The disk writes that stored the client-written value under investigation.
   private(set) var writes: [Write] = []
-  /// Whether `messages` and `writes`, respectively, are guessed from timing because none visibly contains the value.
+  /// Whether the network messages and the disk writes, respectively, that are attributed to a client-written value are
+  /// guessed from timing, because none visibly contains that value.
   private(set) var isByTime: (network: Bool, disk: Bool) = (false, false)
-  /// When each node first received the tracked value, keyed by node.
+  /// When each node first received the client-written value under investigation, keyed by node.
   private(set) var holders: SortedMap<Int, Moment> = SortedMap()
 
   private let run: CapturedRun
   private let end: Moment
 
-  /// The node to which the client sent the tracked value.
+  /// The node to which the client sent its write of the value under investigation.
   var server: Int { datum.carrier.recipient }
 
-  /// Whether a power loss or a failed sync undid one of the disk writes of the tracked value.
+  /// Whether a power loss or a failed sync undid a disk write of the client-written value under investigation.
   var hasLostWrite: Bool {
     writes.contains { if case .lost = $0.write.fate { true } else { false } }
   }
@@ -57,10 +61,11 @@ struct DatumTrail {
     if writes.isEmpty { writes = nextWrites }
   }
 
-  /// Collects the messages that contain the tracked value, and notes which nodes have received it.
+  /// Collects the messages between servers that contain the client-written value under investigation, and notes which
+  /// nodes have received it.
   ///
-  /// A match of mere digits counts only if the sender has just received the value, and had not sent those digits to the
-  /// same recipient before.
+  /// If the value can be recognised only by its digits, a match counts only if the sender has just received the value,
+  /// and had not sent those digits to the same recipient before.
   private mutating func findMessages() {
     var known: Set<[Int]> = []
     for message in run.capture.messages.prefix(while: { $0.sent < end })
@@ -76,7 +81,9 @@ struct DatumTrail {
     }
   }
 
-  /// Collects a node's first write of the tracked value to each file; for a duplicated value, the later writes too.
+  /// Collects a node's first write to each file of the client-written value under investigation.
+  ///
+  /// If the violation is that the value took effect twice, later writes count too, unless only its digits identify it.
   private mutating func findWrites(of node: Int, since: Moment) {
     var (known, found): (Set<Int>, [Write]) = ([], [])
     for write in run.capture.disk(of: node).writes.prefix(while: { $0.moment < end })
@@ -94,9 +101,10 @@ struct DatumTrail {
     writes += found.prefix(Self.mostFiles)
   }
 
-  /// The next message from `server` to each other server, as a guess for when no message visibly contains the value.
+  /// A guess at the messages that replicated a client's write, for when no message visibly contains the written value.
   ///
-  /// If the server sent several while it served the request, the largest is taken.
+  /// It takes the next message from the server that received the write to each other server. If that server sent
+  /// several while it served the request, the largest is taken.
   private var nextMessages: [CapturedMessage] {
     var next: [CapturedMessage?] = run.requests.map { _ in nil }
     for message in run.capture.messages
@@ -112,16 +120,18 @@ struct DatumTrail {
     return Array(next.compactMap(\.self).prefix(Self.mostMessages))
   }
 
-  /// When the program of `server` first went down after receiving the value, and so lost what it had only in memory.
+  /// When the server that received the client's write first went down afterwards, and so lost what it had only in
+  /// memory; nil if it stayed up until the violation showed.
   var serverEnd: Moment? {
     run.capture.states.first {
       $0.node == server && $0.state == .down && service.lowerBound < $0.moment && $0.moment < end
     }?.moment
   }
 
-  /// The server's last write to each file while it served the request, as a guess for when no write contains the value.
+  /// A guess at the disk writes that stored a client-written value, for when no write visibly contains it.
   ///
-  /// If it wrote nothing then, its next write to its busiest file is taken.
+  /// It takes the receiving server's last write to each file while it served the client's request. If the server wrote
+  /// nothing then, its next write to its busiest file is taken.
   private var nextWrites: [Write] {
     let all: [CapturedDisk.Write] = run.capture.disk(of: server).writes
     var last: SortedMap<String, CapturedDisk.Write> = SortedMap()

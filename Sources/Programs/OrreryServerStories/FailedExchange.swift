@@ -9,7 +9,9 @@ struct FailedExchange {
   ///
   /// A port probe closes sooner.
   private static let longestConnect: Nanoseconds = .seconds(1)
-  /// How many requests are examined at the end of each connection, and at each end of its series of errors.
+  /// How many of a connection's last requests are checked for failure.
+  ///
+  /// Of its earlier requests that got error replies, as many of the first and of the last are checked too.
   private static let examined: Int = 4
   /// An exchange that takes longer than this counts as failed, since clients commonly time out after a few seconds.
   private static let slow: Nanoseconds = .seconds(2)
@@ -19,9 +21,10 @@ struct FailedExchange {
   let request: CapturedMessage?
   /// When the request was sent, or when the connection was opened or found broken.
   let moment: Moment
-  /// The time from `moment` until the sender knew the outcome, or the run ended.
+  /// The time from when the request was sent, or the connection was opened or found broken, until the sender knew the
+  /// outcome or the run ended.
   let period: ClosedRange<Instant>
-  /// The last time before the failure at which the connection worked.
+  /// The last time at which the connection worked before this request or connection failed.
   private let since: Instant
 
   /// Examines the request and reply that a message belongs to; returns nil if nothing was wrong with them.

@@ -39,14 +39,15 @@ struct Failure {
   private(set) var hungCall: CapturedRun.Call?
   /// The time from the last success, or from the start of the test or the run, until the failure showed.
   private(set) var period: ClosedRange<Instant>
-  /// The requests and connections of the failing nodes that went wrong within `period`, in order.
+  /// The requests and connections of the failing nodes that went wrong in the period leading up to the failure, in
+  /// order.
   private(set) var failedExchanges: [FailedExchange] = []
   /// For a liveness failure, what the threads of each failing node were waiting for, and its stuck connections.
   private(set) var waits: [(survey: CapturedWaits, stuckConnections: [StuckConnection])] = []
 
-  /// Locates the failure.
+  /// Works out at which nodes and in which period a run's violation shows, and which requests failed meanwhile.
   ///
-  /// `calls` are the operations that show the violation, and `end` is when it showed.
+  /// `calls` are the client operations that show the violation, and `end` is when it showed.
   init(in run: CapturedRun, shownBy calls: [CapturedRun.Call], until end: Moment) {
     let subject: FindingSubject? = run.record.outcome.finding?.subject
     isLiveness = subject?.isSilence == true
@@ -126,8 +127,8 @@ struct Failure {
     }.sorted { $0.failedExchange != nil && $1.failedExchange == nil }
   }
 
-  /// Finds the failing nodes' last successful operation, and narrows `period` to the time from then to the next
-  /// failure.
+  /// Finds the failing nodes' last successful operation, and narrows the period under investigation to the time from
+  /// that success to the end of the next failed operation.
   private mutating func findLastSuccess(in run: CapturedRun, before calls: [CapturedRun.Call]) {
     let job: CapturedRun.Call? = calls.first { $0.function == "submit" }
     // A stand-in or a new driver may succeed after a hang.

@@ -36,9 +36,10 @@ struct Impact {
     .clock, .clockStep, .clockFreeze, .clockSlew, .leapSmear, .timeSyncFailure,
   ]
 
-  /// The fault as the simulation applied it, with its planned beginning and end.
+  /// The fault's record in the failure report's list of faults: what the simulation injected, with its planned
+  /// beginning and end.
   let member: StoryFaults.Member
-  /// The start of the event in which the fault began.
+  /// When the fault began, as the start of the simulation event that injected it.
   let beginning: Moment
   /// The nodes that the fault is aimed at; empty for a fault of links.
   private(set) var nodes: [Int]
@@ -130,7 +131,8 @@ struct Impact {
     return all.sorted { ($0.moment, $0.entry) < ($1.moment, $1.entry) }
   }
 
-  /// Whether this fault can have caused an effect that was recorded at `moment` on one of the nodes in `ends`.
+  /// Whether this fault can have caused a recorded effect, such as `connections-dropped`, that occurred at `moment` on
+  /// one of the nodes in `ends`.
   private func accounts(for effect: String?, at moment: Moment, on ends: [Int]) -> Bool {
     guard kind.evidence == effect, member.begins <= moment.instant else { return false }
     // A moved name is resolved elsewhere and later, and datagrams are lost where they arrive.
@@ -140,7 +142,8 @@ struct Impact {
         && (kind == .datagramLoss || ends.contains(where: nodes.contains))
   }
 
-  /// Sets `hasStruck`, once all recorded effects have been assigned to faults.
+  /// Decides whether the fault had any effect on the programs; call it once all recorded effects have been assigned to
+  /// faults.
   private mutating func settle(in run: CapturedRun) {
     if kind.isAimed { findAim(in: run) }
     if kind == .nameMove { hits = hits.map { (beginning, nil, $0.text) } }

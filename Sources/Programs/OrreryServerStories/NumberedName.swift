@@ -2,19 +2,21 @@ import OrreryCapture
 
 /// A word and a number that name a piece of data, such as `order 7` or `job 29`.
 struct NumberedName: CustomStringConvertible {
-  /// How many characters may stand between the word and the number, as in `orders SET paid WHERE id = 7`.
+  /// How many characters may stand between the word and the number of a name such as `order 7` where a text mentions
+  /// it, as in `orders SET paid WHERE id = 7`.
   private static let reach: Int = 48
-  /// How many bytes are examined for the number: the 20 digits of a 64-bit value, and 4 that show whether it ends
-  /// there.
+  /// How many bytes of a text are examined to match the number in a name such as `order 7`: the 20 digits of a 64-bit
+  /// value, and 4 that show whether it ends there.
   private static let numberLength: Int = 24
 
-  /// The word, in lower case.
+  /// The noun of a name such as `order 7`, in lower case.
   let word: String
   let digits: String
 
   var description: String { "\(word) \(digits)" }
 
-  /// Whether a text contains `word`, in upper or lower case, with `digits` as the next number after it.
+  /// Whether a text mentions this name, such as `order 7`: its word in upper or lower case, with its number as the next
+  /// one after that.
   func isIn(_ text: String) -> Bool {
     let (word, digits): ([UInt8], [UInt8]) = (Array(word.utf8), Array(digits.utf8))
     let bytes: ArraySlice<UInt8> = ArraySlice(text.lowercased().utf8)

@@ -22,10 +22,11 @@ package struct RerunBudget: Hashable, Sendable {
   ///
   /// Delta debugging takes about two reruns for each halving and each needed stall, among up to thousands of stalls.
   private static let mostStallReruns: Int = 100
-  /// How many system calls the reruns of one search may make together.
+  /// How many system calls the reruns may make together in one search for the faults or thread stalls that caused a
+  /// failure.
   ///
-  /// Every call stops its thread several times under ptrace, so the count of calls is the best deterministic measure
-  /// of what a run costs. A higher limit settles the cause of more long runs, and makes their users wait longer.
+  /// Every call stops its thread several times under ptrace, so the count of calls is the best deterministic measure of
+  /// what a run costs. A higher limit settles the cause of more long runs, and makes their users wait longer.
   static let callsPerSearch: Int = 2_000_000
   /// The fewest reruns that a search must be able to afford, or it is not begun; a single one rarely settles anything.
   private static let fewestUsefulReruns: Int = 2
@@ -40,7 +41,8 @@ package struct RerunBudget: Hashable, Sendable {
   /// The ablation limits its own reruns.
   private(set) var isThorough: Bool = false
 
-  /// This budget, reduced to the reruns that fit into `callsPerSearch` if each makes `calls` system calls.
+  /// This budget, reduced so that the reruns of one search for a failure's cause stay within a fixed total of system
+  /// calls, if each rerun makes `calls` of them.
   func limited(forCallsPerRun calls: Int) -> RerunBudget {
     let share: Int = Self.callsPerSearch / max(1, calls)
     let affordable: Int = share < Self.fewestUsefulReruns ? 0 : share

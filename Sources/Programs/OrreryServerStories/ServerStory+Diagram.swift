@@ -63,8 +63,8 @@ extension ServerStory {
     }
   }
 
-  /// Labels a row with the message whose last segment arrives in its event, and with the operations that begin or end
-  /// there.
+  /// Labels a row of the space-time diagram with the message whose last TCP segment arrives in the row's simulation
+  /// event, and with the client operations that begin or end in that event.
   private func relabel(_ row: inout Diagram.Row) {
     guard let event = row.event.map(Int.init) else { return }
     let notes: [String] = calls.compactMap { call in

@@ -18,7 +18,8 @@ extension ServerStory {
   private static let mostWaitKinds: Int = 6
   /// How often a server must have sent a kind of request for it to count as routine.
   private static let fewestRoutineRequests: Int = 3
-  /// How long before the trouble began a server's routine request may have last been sent, and still count as in use.
+  /// How long before the failure's period or the main suspected fault began a server may have last sent a recurring
+  /// request, for that request to count as still in use then.
   private static let routineInterval: Nanoseconds = .seconds(2)
   /// A routine request counts as abandoned if it was not sent for this long before the run ended.
   private static let abandonedAfter: Nanoseconds = .seconds(10)

@@ -11,7 +11,7 @@ extension ServerStory {
   private static let interruptedWithin: Nanoseconds = .seconds(1)
   /// How closely a fault must follow an event of its node to count as triggered by that event, as by a failpoint.
   private static let failpointWithin: Nanoseconds = .microseconds(1)
-  /// How many events before a fault are searched for the failpoint that triggered it.
+  /// How many simulation events before a fault are searched for the fault injection point whose hit triggered it.
   private static let failpointEvents: Int = 2
   /// How many direct consequences of the main suspected fault are shown: a client's next requests, or ends of
   /// processes.
@@ -73,12 +73,13 @@ extension ServerStory {
 
   /// The last moment at which a fault can have contributed to the violation.
   ///
-  /// A violation that has no instant of its own may rest on anything in the run, such as a later read.
+  /// That is when the violation showed, or the end of the run if the violation is tied to no particular time: it may
+  /// then depend on anything in the run, such as a later read.
   private var lastDecisiveMoment: Moment {
     run.record.evidence?.instant == nil && failure.test?.span == nil ? run.end : end
   }
 
-  /// The name of a fault in the story, such as `F1`; nil if the story does not name it.
+  /// The label of a fault in the failure report, such as `F1`; nil if the report gives it none.
   func name(of impact: Impact) -> String? { faults.name(ofEntry: impact.entry) }
 
   /// The report's conclusion about which faults caused the failure; nil if the run has no faults.
@@ -173,7 +174,8 @@ extension ServerStory {
       }
   }
 
-  /// The one effect of a fault to show: an effect on a connection that is involved in the failure, or else the first.
+  /// The one recorded effect of a fault that the failure report shows: the first on a connection that is involved in
+  /// the failure, or else the first of all.
   func shownHit(of impact: Impact) -> Impact.Hit? {
     let messages: [CapturedMessage] =
       calls.flatMap(run.traffic) + (clue?.requests ?? []) + (trail?.messages ?? [])

@@ -30,7 +30,8 @@ extension ServerStory {
     return nil
   }
 
-  /// The timeline entries for `lostWrite`: one for the write, and one for its loss.
+  /// The report entries for a lost write to a file that the failing server names in its last errors: one for the write,
+  /// and one for its loss.
   var fileSteps: [Step] {
     guard let (node, write, loss) = lostWrite else { return [] }
     let size: String = StoryWords.count(write.bytes.count, noun: "byte")

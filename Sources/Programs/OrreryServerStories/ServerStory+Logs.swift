@@ -63,8 +63,8 @@ extension ServerStory {
 
   /// The timeline entries for log lines that report a rollback, a failover or a recovery after the suspected faults.
   ///
-  /// For each group of `turningPointPhrases` the first matching line is taken, preferably from the server that received
-  /// the value which the violation is about.
+  /// For each set of known phrases with one meaning, the first line that has one of them is taken, preferably from the
+  /// server that received the value which the violation is about.
   var turningPointSteps: [Step] {
     guard let start = named.map(\.impact.moment).min(), !failure.isLiveness else { return [] }
     let last: Moment = named.map(\.impact.moment).max() ?? start

@@ -2,7 +2,8 @@ import OrreryCapture
 
 /// Which entries the timeline of a failure report prefers when it has no room for all.
 extension ServerStory {
-  /// The candidate timeline entries of one kind, with a limit on how many of the first are taken.
+  /// The candidates of one kind, such as logged errors, for the failure report's list of events, with a limit on how
+  /// many of the first are taken.
   private struct Quota {
     let steps: [Step]
     let most: Int

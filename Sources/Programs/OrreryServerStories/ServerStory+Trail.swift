@@ -11,7 +11,8 @@ import Simulation
 extension ServerStory {
   /// A message that is read more than this long after it was sent has that delay stated; a healthy link is faster.
   private static let lateRead: Nanoseconds = .milliseconds(50)
-  /// How many of the unread, the last and the first messages that carried the tracked value rank before the others.
+  /// How many messages of each kind (never read, last, first) the failure report prefers among those that carried the
+  /// value which the violation is about.
   private static let preferredMessages: Int = 2
 
   /// The timeline entries for a written value's path through the servers, with lost writes and unread messages first.
@@ -38,7 +39,8 @@ extension ServerStory {
     }
   }
 
-  /// A clause about one message that carried the tracked value, which says if the message was read late or never.
+  /// A clause about one message that carried the value which the violation is about, saying if the message was read
+  /// late or never.
   private func words(for message: CapturedMessage, on trail: DatumTrail) -> String {
     let (sender, quoted): (NodeID, String) = (
       NodeID(message.sender), message.quoted(to: QuoteLength.inSentence)
@@ -65,8 +67,8 @@ extension ServerStory {
     return "\(head), which \(recipient) reads only at \(time(received))\(reason)"
   }
 
-  /// A timeline entry for one disk write of the tracked value, and another if a fault, a truncation or a removal later
-  /// destroyed that copy.
+  /// A report entry for one disk write of the value that the violation is about, and another if a fault, a truncation
+  /// or a removal later destroyed that copy.
   private func steps(of copy: DatumTrail.Write, on trail: DatumTrail) -> [Step] {
     let (node, write): (NodeID, CapturedDisk.Write) = (NodeID(copy.node), copy.write)
     let what: String =
@@ -102,7 +104,8 @@ extension ServerStory {
       + steps.filter { span.contains($0.moment) }
   }
 
-  /// The timeline entries for what the next power loss undid in each file to which the tracked value was written.
+  /// The report entries for what the next power loss undid in each file that received the value which the violation is
+  /// about.
   private func powerLosses(on trail: DatumTrail) -> [Step] {
     trail.writes.flatMap { node, write, _ -> [Step] in
       let loss = run.capture.disk(of: node).powerLosses.first { write.moment < $0.moment }
@@ -115,7 +118,8 @@ extension ServerStory {
     }
   }
 
-  /// The timeline entries for a server that acknowledged the tracked value without a disk write, and then went down.
+  /// The report entries for a server that acknowledged the value which the violation is about without a disk write, and
+  /// then went down.
   private func unwrittenAcknowledgement(on trail: DatumTrail) -> [Step] {
     let disk: CapturedDisk = run.capture.disk(of: trail.server)
     guard trail.datum.call.hasSucceeded, !trail.service.isPoint, !disk.hasMappings,
@@ -155,7 +159,8 @@ extension ServerStory {
     }
   }
 
-  /// A clause that says why the server which answered the last operation may not have had the tracked value.
+  /// A clause that says why the server which answered the violating operation, such as a read, may not have had the
+  /// written value that the violation is about.
   private func reader(on trail: DatumTrail) -> String? {
     let culprit: CapturedRun.Call? = run.record.evidence?.explanation.map {
       run.calls[$0.operation.position]

@@ -14,11 +14,13 @@ import Terminal
 /// fault and failure (`mechanism`). It begins at the failure, and follows that back through connections, processes and
 /// files to the faults that affected them.
 struct ServerStory {
-  /// A leader that is reported within this time of the start was elected during the boot.
+  /// A leader that is reported within this time of the run's start counts as elected earlier, during the cluster's
+  /// boot.
   private static let firstInstant: Nanoseconds = .microseconds(1)
   /// How many changes of leader before the main suspected fault are reported.
   private static let earlierLeaderChanges: Int = 2
-  /// How many of the last requests of a pipeline are quoted; they usually commit or acknowledge it.
+  /// How many of the last requests of a pipelined batch the failure report quotes; they usually commit or acknowledge
+  /// the batch.
   private static let pipelineEnd: Int = 2
 
   /// An entry of the report's timeline: a moment, and what happened then as a clause without a full stop.
@@ -50,13 +52,14 @@ struct ServerStory {
   @Boxed private(set) var failure: Failure
   /// All faults of the run, ordered by when they first took effect.
   let impacts: [Impact]
-  /// All faults of the run, with the names, such as `F1`, that the story gives some of them.
+  /// All faults of the run, with the labels, such as `F1`, that the failure report gives some of them.
   var faults: StoryFaults
   /// The faults that the report blames or suspects; the first is the main suspect, also called the deciding fault.
   var named: [Suspect] = []
   /// The result of the reruns that searched for the fault which caused the failure; nil if that search was not made.
   @Boxed var check: FaultCheck?
-  /// The unit in which the story writes times; set it to that of the diagram before asking for any text.
+  /// The unit in which the failure report writes times; set it to that of the report's space-time diagram before asking
+  /// for any text.
   var scale: TimeScale = TimeScale(upTo: 0)
 
   init(of run: CapturedRun) {
@@ -85,7 +88,8 @@ struct ServerStory {
     trail = datum.flatMap { isWhole ? DatumTrail(of: $0, in: run, until: shown) : nil }
   }
 
-  /// The part of the run that the story is about.
+  /// The part of the run that the failure report covers: from the first relevant operation, test or suspected fault
+  /// until the violation showed.
   var span: ClosedRange<Moment> {
     let starts: [Moment?] =
       [calls.first?.begins, clue?.span.lowerBound, failure.lastSuccess?.begins]

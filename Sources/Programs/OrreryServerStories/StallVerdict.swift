@@ -34,7 +34,8 @@ struct StallVerdict {
     return cause
   }
 
-  /// Returns a report's timeline with an entry added for each described stall, ahead of any entry for the same event.
+  /// Returns a failure report's list of events with an entry added for each injected thread stall that the report
+  /// describes, ahead of any entry for the same simulation event.
   func adding(to steps: [Story.Step]) -> [Story.Step] {
     let stalls: [Story.Step] = all.filter { stall in named.contains { $0.key == stall.key } }.map {
       Story.Step(

@@ -45,7 +45,7 @@ extension Story {
 }
 
 extension ServerStory {
-  /// The headline and the reasons of a story about a failed test; nil if no failed assertion is known.
+  /// The headline and the reasons of the failure report for a failed test; nil if no failed assertion is known.
   fileprivate var testVerdict: (headline: String, reasons: [String])? {
     guard let test = failure.test, let assertion = test.assertion else { return nil }
     let course: String = run.record.outcome.finding?.subject?.test?.course ?? "failed"

@@ -8,16 +8,17 @@ package import OrreryCapture
 ///
 /// Each function returns nil if it cannot give an answer, which is what the defaults do.
 package struct StoryReruns {
-  /// Tests which of the faults from an instant on the failure needs, by rerunning without them.
+  /// Tests which faults the failure needs from the time `since` onwards, by rerunning without them.
   package var ablation: (_ since: Instant) -> Ablation? = { _ in nil }
   /// Reruns the seed without some faults.
   package var omittingFaults: FaultCheck.Rerun = { _ in nil }
-  /// Reruns the seed with only some of its thread stalls.
+  /// Repeats the failing run with only some of its injected thread stalls.
   package var allowingStalls: StallCheck<CapturedStall>.Rerun = { _ in nil }
 
   package init() {}
 
-  /// A copy of these functions, each of which returns nil once it has been called as often as `budget` allows.
+  /// A copy of these functions for repeating a failing run, each of which returns nil once it has been called as often
+  /// as `budget` allows.
   func limited(to budget: RerunBudget) -> StoryReruns {
     var limited: StoryReruns = StoryReruns()
     if budget.isThorough { limited.ablation = ablation }

@@ -18,12 +18,13 @@ struct Suspect {
 
 /// Which faults are suspected, by the links that the recorded traffic and writes show between them and the failure.
 extension ServerStory {
-  /// A fault that ended at most this long before another began counts as still in effect, since plans chain faults.
+  /// A fault that ended at most this long before another began counts as still in effect then, since fault schedules
+  /// often start one fault just as another ends.
   private static let handoverTolerance: Nanoseconds = .milliseconds(1)
   /// How many faults are suspected only because they could have undone requests about what a failed assertion names.
   private static let mostUndoers: Int = 2
-  /// How many of the first operations count as signs that the tracked value still existed, such as a job's submission
-  /// and start.
+  /// How many of the first non-read operations that show the violation, such as a job's submission and start, count as
+  /// evidence that the lost value still existed when they began.
   private static let firstSigns: Int = 2
 
   /// All suspected faults, each once and the likeliest first.

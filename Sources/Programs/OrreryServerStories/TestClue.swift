@@ -3,17 +3,20 @@ import OrreryCapture
 
 /// What the assertion of a failed test names, such as `order 7`, and the requests that name it too.
 struct TestClue {
-  /// The fewest letters of a word that can name an item with the number after it; `is` or `to` name nothing.
+  /// The fewest letters that a word in a failed assertion needs to form a name such as `order 7` with the number after
+  /// it; `is` or `to` name nothing.
   private static let shortestWord: Int = 3
   /// How many attempts of one request are kept among those that the server read; two show that it was repeated.
   private static let attemptsShown: Int = 2
-  /// How many requests are kept, half from the beginning and half from the end; a story has room for no more.
+  /// How many of the requests that mention a failed assertion's subject are kept, half from the beginning and half from
+  /// the end; a failure report has room for no more.
   private static let mostRequests: Int = 12
 
   let name: NumberedName
-  /// The requests that mention `name`, in order.
+  /// The requests that mention the item which a failed test's assertion names, such as `order 7`, in order.
   let requests: [CapturedMessage]
-  /// The time from the first of the requests to the last reply to any of them.
+  /// The time from the first request that mentions a failed assertion's subject, such as `order 7`, to the last reply
+  /// to any such request.
   let span: ClosedRange<Moment>
 
   /// Takes the first word and number of an assertion that some request mentions too; returns nil if there is none.

@@ -20,10 +20,11 @@ package protocol ExternalProgram: AnyObject {
   func kill()
 }
 
-/// What a program did in one call of `run`.
+/// What a supervised program did, such as writing output or exiting, from being resumed until it had to wait again.
 package struct ProgramStep: Sendable {
-  /// The entry of `refusedCalls` which says that a sanitizer's leak check was turned off; unlike the others, it
-  /// explains no failure.
+  /// The name that is listed among the unsimulated calls and features when a sanitizer's leak check was turned off.
+  ///
+  /// Unlike the other names in that list, it explains no failure.
   package static let leakCheck: String = "detect_leaks"
 
   /// The complete lines of stdout.
@@ -77,7 +78,8 @@ package struct ProgramStep: Sendable {
     var left: [String: ArraySlice<String>] = unmaskedLines.mapValues { $0[...] }
     return lines.map { left[$0]?.popFirst() ?? $0 }
   }
-  /// The stdout lines of the auxiliary commands that answer requests there, each with its command's number.
+  /// The stdout lines of the auxiliary commands on the program's node that take requests on stdin and reply on stdout,
+  /// each with its command's number.
   package var commandOutput: [(command: Int, line: String)] = []
 }
 

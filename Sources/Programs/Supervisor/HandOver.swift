@@ -27,7 +27,8 @@ package final class HandOver {
     }
   }
 
-  /// Whether the next program that would run is to be released to a debugger, with its input unread.
+  /// Whether the next supervised program that is about to run is instead to be detached and left stopped for a
+  /// debugger, without having read its pending input.
   package var isDue: Bool = false
   /// The program that has been released, if any; it is killed when the simulation ends.
   package internal(set) var released: Released?

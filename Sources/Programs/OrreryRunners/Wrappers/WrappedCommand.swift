@@ -2,9 +2,11 @@
 package struct WrappedCommand: Equatable, Sendable {
   /// The wrappers, the outermost first.
   package let wrappers: [CommandWrapper]
-  /// The words after the wrappers; for `uv run -m pytest` they begin with `python`, so that runners recognise them.
+  /// The command that remains without wrappers such as `env CI=1` or `uv run`.
+  ///
+  /// For `uv run -m pytest` it begins with `python`, so that its test runner is recognised.
   package let inner: [String]
-  /// Whether `inner` begins with a `python` that the command does not spell out.
+  /// Whether `python` was put before the unwrapped command because the original only implies it, as `uv run -m` does.
   private let impliesPython: Bool
 
   package init(_ command: [String]) {
@@ -18,7 +20,9 @@ package struct WrappedCommand: Equatable, Sendable {
     inner = impliesPython ? ["python", "-m"] + rest.dropFirst() : rest
   }
 
-  /// What the wrappers do to the variables; nil if one of them does more, so that a build would have to run behind it.
+  /// The combined change that wrappers such as `env CI=1` make to the environment variables.
+  ///
+  /// It is nil if a wrapper does more than change variables or set limits, so that a build would have to run under it.
   package var environment: EnvironmentChange? {
     var all: EnvironmentChange = EnvironmentChange()
     for wrapper in wrappers where wrapper.kind != .limit {
@@ -28,7 +32,7 @@ package struct WrappedCommand: Equatable, Sendable {
     return all
   }
 
-  /// Returns the words that follow the wrappers, with the options that make the runner name every test.
+  /// Returns the command without wrappers such as `env`, with the options that make its test runner name every test.
   ///
   /// `scripts` returns the text of a script in `package.json`, given its name.
   package func innerNamingEveryTest(scripts: (String) -> String?) -> [String] {
@@ -47,7 +51,10 @@ package struct WrappedCommand: Equatable, Sendable {
     return impliesPython && named.starts(with: ["python", "-m"]) ? Array(named.dropFirst()) : named
   }
 
-  /// An argument `NAME=value` of `make` replaces that variable, so it gets the runners' value too.
+  /// The unwrapped `make` command, with arguments added that restore the variables through which Orrery passes options
+  /// to test runners.
+  ///
+  /// A user's argument `NAME=value` overrides the environment, so it is repeated with Orrery's value joined to it.
   private var innerOfMake: [String] {
     let change: EnvironmentChange = EnvironmentChange(setting: inner.filter { $0.contains("=") })
     let lost: [RunnerVariable] = RunnerCommands.variables.filter { change.decides($0.name) }
@@ -56,7 +63,9 @@ package struct WrappedCommand: Equatable, Sendable {
 }
 
 extension RunnerVariable {
-  /// Returns `NAME=value` for each name among some variables, joined with the user's value, which `own` looks up.
+  /// Returns one `NAME=value` for each distinct name among the variables, with Orrery's values joined to the user's.
+  ///
+  /// `own` looks up the user's value of a variable by its name.
   package static func assignments(of variables: [RunnerVariable], own: (String) -> String?)
     -> [String]
   {

@@ -57,14 +57,15 @@ struct ClientConduct: Mechanism {
   /// The last moment at which the failing process is known to have been alive.
   private var end: Moment { story.failure.waits.first?.survey.moment ?? story.end }
 
-  /// The TCP connections that a node opened before `end`.
+  /// The TCP connections that a node opened before the last moment at which the failing process is known to have been
+  /// alive.
   private func flows(of node: Int) -> [CapturedFlow] {
     run.capture.flows.filter {
       $0.key.client == node && $0.key.token != nil && $0.history.opened < end
     }
   }
 
-  /// Whether a connection was still open at `end`.
+  /// Whether a connection was still open at the last moment at which the failing process is known to have been alive.
   private func isOpen(_ flow: CapturedFlow) -> Bool {
     flow.history.end?.moment ?? end >= end && end.instant <= run.life(of: flow).upperBound
   }
@@ -157,7 +158,8 @@ struct ClientConduct: Mechanism {
       events: lines.sorted { $0.moment < $1.moment }.suffix(Self.mostExamples))
   }
 
-  /// A predicate that counts a node's attempts to connect, those that failed, and those that got it no useful reply.
+  /// A phrase to follow a node's name, such as `tries to connect 5 times, 3 in vain`, which also counts the connections
+  /// that got no successful reply.
   private func words(forAttempts attempts: [CapturedFlow]) -> String {
     let failed: Int = attempts.count { !$0.history.isEstablished }
     let unanswered: Int = attempts.count { flow in

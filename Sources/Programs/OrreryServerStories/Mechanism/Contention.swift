@@ -10,7 +10,7 @@ import ProtocolKit
 struct Contention: Mechanism {
   /// How many characters of a key's end are quoted; a lock's znode ends in its sequence number.
   private static let nameLength: Int = 24
-  /// How many requests are listed as evidence below the description of the waits.
+  /// How many requests a failure report lists as evidence below its description of which client waits for which.
   private static let mostEvents: Int = 8
   /// How long after setting its last watch on a key a test must fail to count as having timed out waiting.
   private static let longWatch: Nanoseconds = .seconds(10)
@@ -75,10 +75,10 @@ struct Contention: Mechanism {
     } ?? requests.last { $0.subject != nil }
   }
 
-  /// The request that created or acquired what another request waits on.
+  /// The earlier request that created or acquired the key `name`, such as a lock, on which `request` waits.
   ///
-  /// That is the request whose reply first had the name. Failing that, it is the last request like the waiting one that
-  /// got a different reply, such as the `SET NX` that took a lock.
+  /// For a watch or a listing, that is the request whose reply has a path that ends in the name. Otherwise it is the
+  /// last request like the waiting one that got a different reply, such as the `SET NX` that took a lock.
   private func origin(of name: Substring, before request: CapturedMessage) -> CapturedMessage? {
     guard let refusal = request.reply, refusal.received != nil, !refusal.isError else { return nil }
     let bytes: [UInt8] = Array(name.utf8)
@@ -100,7 +100,8 @@ struct Contention: Mechanism {
     }
   }
 
-  /// The timeline entries for the next requests of the client that holds what the others wait on.
+  /// The report entries for the requests that a client sent after `origin`, by which it took a lock or key that other
+  /// clients wait for.
   private func followUp(of origin: CapturedMessage) -> [Step] {
     run.requests[origin.sender].lazy.filter { origin.sent < $0.sent }.prefix(Self.ownerRequests)
       .map { ($0.sent, story.words(for: $0)) }

@@ -11,19 +11,21 @@ import ProtocolKit
 struct DatumCourse: Mechanism {
   /// How many examples of one kind are taken: missing or unusual stages, acknowledgements, or requests after a restart.
   private static let mostExamples: Int = 3
-  /// How long before the lost item another must have been written to be preferred as a healthy example.
+  /// How long before a lost or duplicated job or message another must have been submitted to be preferred as a healthy
+  /// example for comparison.
   ///
-  /// Items that were written closer to it may have shared its fate, so they are compared last.
+  /// Those that were submitted closer to it may have shared its fate, so they are compared last.
   private static let healthyDistance: Nanoseconds = .seconds(1)
-  /// How many of the first stages of an item's path, and of the first repeats of one stage, are kept.
+  /// How many of the first events (messages and worker reports) in a job's or queued item's history the report prefers,
+  /// and how many of the first repeats of one event it keeps.
   ///
-  /// Two show that a stage repeats.
+  /// Two show that an event repeats.
   private static let firstStages: Int = 2
   /// How many of the workers' reports on a job are listed first: a start and an end for each of two executions.
   private static let mostReports: Int = 4
-  /// How many further commands of a pipeline are named.
+  /// How many commands of a pipelined batch of requests the report names, besides the first one, which it quotes.
   private static let mostPipelined: Int = 4
-  /// How many of a restarted worker's first messages count as its recovery.
+  /// How many of a restarted worker's first network messages are searched for examples of how it recovers.
   private static let messagesAfterRestart: Int = 50
 
   /// One thing that happened to a job or queued item: a network message carried it, or a worker reported on it.
@@ -35,19 +37,23 @@ struct DatumCourse: Mechanism {
     let text: String
     /// Whether the stage is a worker's report, such as the start of a job, and not a message.
     let isReport: Bool
-    /// The first words of the stage's message, which stand for it in a pipeline; empty for a report.
+    /// The first words of the request, by which the report names it within a pipelined batch; empty if this is a
+    /// worker's report on a job and not a network message.
     var shape: String = ""
     /// The parts of this stage's network messages that the failure report quotes.
     var quotes: [String] = []
   }
 
-  /// How many healthy jobs or queued items the lost or duplicated one is compared with.
+  /// How many healthy jobs or queued items a lost or duplicated one is compared with.
   ///
-  /// A stage counts as usual only if all of them went through it.
+  /// A kind of message or worker report counts as usual only if it occurred for all of them.
   private static let neighbours: Int = 3
-  /// How many stages (messages and worker reports) of the item's path are listed.
+  /// How many events (messages and worker reports) the report lists from the history of a lost or duplicated job or
+  /// queued item.
   private static let mostLines: Int = 8
-  /// How soon a consumer acknowledges a delivery, if it does not wait for its work to finish.
+  /// How soon after a broker's delivery a consumer's message must be sent to count as its acknowledgement.
+  ///
+  /// That covers a consumer which does not wait for its work to finish.
   private static let prompt: Nanoseconds = .milliseconds(100)
 
   let story: ServerStory
@@ -82,7 +88,9 @@ struct DatumCourse: Mechanism {
     return [course] + contrast + followUp(of: datum, after: last)
   }
 
-  /// Healthy items to compare with: those written successfully near `call` which, if they are jobs, ran exactly once.
+  /// Healthy jobs or queued items to compare with the lost or duplicated one that the operation `call` wrote.
+  ///
+  /// They were written successfully, preferably some time before it, and if they are jobs they ran exactly once.
   private func healthy(near call: CapturedRun.Call) -> [Datum] {
     var reports: [Value: [String]] = [:]
     for report in run.calls where run.isServer(report.node) {
@@ -127,9 +135,9 @@ struct DatumCourse: Mechanism {
     return (messages + reports).sorted { $0.moment < $1.moment }
   }
 
-  /// The acknowledgements of a message that a broker has pushed.
+  /// A consumer's acknowledgements of a message that a broker has pushed to it.
   ///
-  /// They name it only by a tag, so they are found by time.
+  /// An acknowledgement names the message only by a delivery tag, so it is matched by being sent soon afterwards.
   private func answers(to message: CapturedMessage) -> [CapturedMessage] {
     guard message.role == .oneWay, !message.isRequest, let received = message.received else {
       return []
@@ -141,9 +149,10 @@ struct DatumCourse: Mechanism {
       .prefix(Self.mostExamples).prefix { $0.shape != message.shape }.map(\.self)
   }
 
-  /// The timeline entries for the most telling stages of an item's path, with one entry for pipelined requests.
+  /// The report entries for the most telling events (`stages`) in the history of a job or queued item, with one entry
+  /// for pipelined requests.
   ///
-  /// Workers' reports, the first and last stages, and stages that are not among the `usual` ones are preferred.
+  /// It prefers workers' reports, the first and last events, and kinds of event that healthy items (`usual`) lack.
   private func lines(of stages: [Stage], beside usual: [Stage]) -> [Step] {
     let isUsual = { (stage: Stage) -> Bool in usual.contains { $0.kind == stage.kind } }
     let folded: [Stage] = stages.grouped { "\($0.kind) \($0.node)" }.flatMap {
@@ -182,7 +191,10 @@ struct DatumCourse: Mechanism {
     }
   }
 
-  /// The observation that the workers went on to finish later jobs without the lost one, even after a restart.
+  /// A statement for the failure report that the workers went on to finish later jobs but never the lost job `datum`,
+  /// even after a restart.
+  ///
+  /// `last` is the last message or worker report about that job.
   private func followUp(of datum: Datum, after last: Stage) -> [Story.Link] {
     guard datum.call.function == "submit" else { return [] }
     let since: Moment = max(last.moment, story.named.first?.impact.moment ?? last.moment)

@@ -63,7 +63,7 @@ struct FileActivity {
   /// The activity in words, followed by `[LOST]` or `[TORN: ...]` if a power loss undid all or part of it.
   var words: String { action + fate }
 
-  /// What the program does, as a clause without a subject.
+  /// What the program does to the file, as a clause without a subject, such as `renames a to b`.
   var action: String {
     let first: Operation = operations[0]
     let name: String = first.name.isEmpty ? "a directory or the file system" : first.name
@@ -85,7 +85,7 @@ struct FileActivity {
     }
   }
 
-  /// The clause for a series of writes and their syncs.
+  /// A clause that sums up consecutive writes to a file, such as `writes 8 bytes to wal at offset 0, and syncs it`.
   private var writing: String {
     let ranges: [Range<Int>] = operations.compactMap(\.range)
     let size: String = StoryWords.count(ranges.map(\.count).reduce(0, +), noun: "byte")

@@ -15,15 +15,18 @@ struct FileDamage: Mechanism {
   private static let mostHarmed: Int = 64
   /// How many file operations before or after a fault are summarised into lines, of which only a few are listed.
   private static let nearby: Int = 200
-  /// How many operations after the damage are searched for further writes to the damaged file.
+  /// How many of the file operations after those that a fault undid or failed are searched for further writes to the
+  /// damaged file.
   private static let followingOperations: Int = 400
   /// How many lines of file activity are listed between the first undone operation and the power loss.
   private static let mostActivities: Int = 9
   /// How many lines of file activity are listed before a fault that ended a process and undid nothing.
   private static let activitiesBeforeStop: Int = 5
-  /// How many examples of one kind are taken: damaged files, or first, lost or later lines of file activity.
+  /// How many examples of one kind the failure report takes: names of damaged files, or entries about the first file
+  /// operations that a fault hit, those that were lost, or those that followed.
   private static let mostExamples: Int = 3
-  /// How many earlier lines of file activity, later changes to the damaged file, or restarts are added for context.
+  /// How many entries of each kind the failure report adds as context for a damaged file: earlier file operations,
+  /// later changes to that file, and restarts of its node.
   private static let mostForContext: Int = 2
 
   typealias Operation = CapturedDisk.Operation
@@ -45,7 +48,10 @@ struct FileDamage: Mechanism {
     return chosen.isEmpty ? interruption : chosen.map(link)
   }
 
-  /// The nodes whose files the failure may rest on.
+  /// The nodes whose files are examined for damage that may explain the failure.
+  ///
+  /// They are the failing servers if no client operation shows the violation. Otherwise they are the server that
+  /// received the value which the violation is about, and the targets of the main suspected fault.
   private var nodes: [Int] {
     let own: [Int] = story.failure.nodes.filter(run.isServer)
     let struck: [Int] = story.named.prefix(1).flatMap(\.impact.nodes)
@@ -228,9 +234,9 @@ struct FileDamage: Mechanism {
       }.prefix(Self.mostForContext).map { ($0.moment, "starts again") }
   }
 
-  /// The timeline entries for some file operations, with consecutive operations on one file merged.
+  /// The failure report's entries for some file operations, with consecutive operations on one file merged.
   ///
-  /// With `isAfterStop`, a loss is marked as the work of a later fault.
+  /// `isAfterStop` says that they follow the power loss being described, so a lost one is attributed to a later fault.
   private func lines(_ operations: ArraySlice<Operation>, isAfterStop: Bool = false) -> [Step] {
     FileActivity.all(in: operations).map {
       ($0.moment, isAfterStop && $0.isLost ? $0.action + " [a later fault undoes that]" : $0.words)
@@ -248,7 +254,7 @@ extension CapturedDisk.Operation {
     }
   }
 
-  /// Whether the harm to this operation left a partial write or a hole in its file.
+  /// Whether a full disk, a failed sync or a power loss left a partial write or a hole in this operation's file.
   fileprivate var leavesRemains: Bool {
     switch kind {
     case .shortWrite(_, let fitting): fitting > 0
@@ -258,7 +264,8 @@ extension CapturedDisk.Operation {
     }
   }
 
-  /// Whether this operation removes or overwrites what an earlier one left in the file.
+  /// Whether this operation removes, renames or shrinks the file of an `earlier` operation, or overwrites what that one
+  /// wrote from its first byte.
   fileprivate func discards(_ earlier: Self) -> Bool {
     guard name == earlier.name else { return false }
     return switch kind {

@@ -67,12 +67,14 @@ extension CapturedMessage {
 }
 
 extension String {
-  /// How many leading words identify a kind of message: enough for a verb and its table or path, but not for the data.
+  /// How many leading words of a network message's text identify its kind: enough for a verb and its table or path, but
+  /// not for the data.
   private static let shapeWords: Int = 4
-  /// How many leading characters of a text are searched for the words of its `shape`.
+  /// How many leading characters of a network message's text are searched for the words that identify its kind.
   private static let shapeLength: Int = 120
 
-  /// The first words of the text before any JSON, without those that contain digits.
+  /// A key that is equal for network messages of one kind: the text's first words before any JSON, without those that
+  /// contain digits.
   var shape: String {
     prefix(Self.shapeLength).prefix { $0 != "{" }.split {
       !$0.isLetter && !$0.isNumber && !"-_".contains($0)

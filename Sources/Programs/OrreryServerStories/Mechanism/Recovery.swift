@@ -18,9 +18,11 @@ struct Recovery: Mechanism {
   ///
   /// Fewer bytes may be equal by chance, and no usual page is larger.
   private static let sizes: ClosedRange<Int> = 8...65_536
-  /// How many writes after a fault are examined, and how many before a write are searched for its saved copy.
+  /// How many disk writes after a fault are checked for being part of a recovery, and how many before an overwrite are
+  /// searched for a backup of the old bytes.
   private static let reach: Int = 256
-  /// A write within this many bytes of a file's beginning is taken to reuse the log, and not to cut it short.
+  /// The size in bytes of the start of a log file within which a write after a restart is taken to reuse the log from
+  /// its beginning, and not to cut it short.
   private static let header: Int = 256
 
   let story: ServerStory
@@ -68,7 +70,8 @@ struct Recovery: Mechanism {
     }
   }
 
-  /// A timeline entry for each of the three writes of a rollback: saving the old bytes, changing and restoring them.
+  /// A report entry for each of the three disk writes of a rollback: saving the old bytes in another file, overwriting
+  /// them, and restoring them.
   private func steps(of rollback: Rollback) -> [Step] {
     let name: String = rollback.write.file.name
     return [
@@ -78,7 +81,8 @@ struct Recovery: Mechanism {
     ]
   }
 
-  /// The observation that the restarted server rolled back the transaction that wrote the tracked value.
+  /// A statement for the failure report that the restarted server rolled back the transaction which wrote the value
+  /// that the violation is about; nil if it did not.
   ///
   /// It also names the lost file change that would have committed the transaction, if there is one.
   private func rollback(on trail: DatumTrail, after impact: Impact) -> Story.Link? {
@@ -98,8 +102,8 @@ struct Recovery: Mechanism {
       events: steps(of: found))
   }
 
-  /// The observation that the restarted server resumed writing in the middle of its log, and so overwrote the tracked
-  /// value.
+  /// A statement for the failure report that the restarted server resumed writing in the middle of its log, and so
+  /// overwrote the value that the violation is about; nil if it did not.
   private func resumption(on trail: DatumTrail, after impact: Impact) -> Story.Link? {
     let disk: CapturedDisk = run.capture.disk(of: trail.server)
     let later: [Write] = followUp(of: impact, in: disk.writes).map { disk.writes[$0] }

@@ -9,23 +9,26 @@ import ProtocolKit
 struct RepeatedWrite {
   /// How many retried requests are examined; each takes a pass over the requests of its server.
   private static let mostRetried: Int = 64
-  /// How many of the attempts before the first write are shown.
+  /// How many of a test's attempts at a retried request are shown from before its server first made the duplicated
+  /// write.
   private static let attemptsShown: Int = 3
-  /// How many of the server's requests up to the first write are shown; they include the check that should prevent a
-  /// duplicate.
+  /// How many of a server's requests to other servers are shown up to the first of its two duplicate writes.
+  ///
+  /// They include the check that should prevent a duplicate.
   private static let workBeforeFirst: Int = 4
-  /// How many of the server's requests up to the second write are shown.
+  /// How many of a server's last requests to other servers are shown up to the second of its two duplicate writes.
   private static let workBeforeSecond: Int = 2
   /// The verbs of requests that are not idempotent, in SQL, HTTP and Redis.
   private static let verbs: [Substring] = [
     "INSERT", "POST", "RPUSH", "LPUSH", "INCR", "INCRBY", "XADD", "APPEND",
   ]
 
-  /// The test's last attempts before each of the two writes.
+  /// A test's last attempts at a retried request before each of the two duplicate writes that its server made for it.
   let tries: [CapturedMessage]
-  /// The requests that the test's server sent to other servers around the two writes.
+  /// The requests that a server sent to other servers, such as its database, around the two duplicate writes that it
+  /// made for a test's retried request.
   let work: [CapturedMessage]
-  /// The second of the two equal writes.
+  /// The second of two identical write requests, such as an `INSERT`, that a server sent because a test retried.
   let write: CapturedMessage
 
   /// The repeated writes of a failed test; none if its last request failed, since that is then the likelier cause.

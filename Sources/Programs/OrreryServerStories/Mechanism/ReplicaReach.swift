@@ -49,7 +49,8 @@ struct ReplicaReach: Mechanism {
     ]
   }
 
-  /// A clause that says whether a replica can have received the write by `end`, and whether it can have synced it.
+  /// A clause that says whether a replica can have received a client's write by the moment `end`, and whether it can
+  /// have synced it to disk.
   ///
   /// `informed` is the earliest moment at which it can have had the write; nil if it cannot have had it.
   private func state(of node: Int, informed: Moment?, by end: Moment) -> String {

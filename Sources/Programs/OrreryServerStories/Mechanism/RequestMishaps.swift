@@ -5,11 +5,12 @@ import ProtocolKit
 
 /// Finds how a client mishandled a request that went wrong: it read the reply too late, or it sent the request again.
 struct RequestMishaps: Mechanism {
-  /// How many other operations must show their values as text in their requests before a missing value is reported.
+  /// How many other client operations must have their written values as text in their requests before the report points
+  /// out that the request for a lost value lacks it.
   private static let comparedData: Int = 3
   /// How many of a test's last requests before the end of the fault may still have been under way.
   private static let recentRequests: Int = 16
-  /// How many of the server's own requests are listed below a retry.
+  /// How many requests to other servers the failure report lists for a server that handled a client's retried request.
   private static let mostWork: Int = 6
 
   let story: ServerStory

@@ -4,9 +4,10 @@ import ProtocolKit
 
 /// Reports how nodes interfered on a shared volume: a lost lock, an overwritten file, or a stale answer of NFS.
 struct SharedFiles: Mechanism {
-  /// How many writes without the lock, or stale answers, are listed.
+  /// How many examples the failure report lists of a node's writes after it lost an NFS lock, or of stale answers from
+  /// NFS caches.
   private static let mostExamples: Int = 3
-  /// How many writes of the lock's new holder are listed.
+  /// How many writes the failure report lists for the node that took over an NFS lock which another node had lost.
   private static let writesOfNewHolder: Int = 2
 
   typealias Operation = CapturedDisk.Operation
@@ -15,7 +16,7 @@ struct SharedFiles: Mechanism {
 
   var links: [Story.Link] { [lostLock, overwrite, staleAnswers].compactMap(\.self) }
 
-  /// The locks and stale answers on shared volumes, up to the moment when the violation showed.
+  /// The recorded file lock events and stale NFS cache answers on volumes that nodes share, until the violation showed.
   private var events: [CapturedVolumes.Event] {
     run.capture.volumes.events.filter { $0.moment <= story.end }
   }
@@ -27,7 +28,7 @@ struct SharedFiles: Mechanism {
     }
   }
 
-  /// The timeline entries for some file operations of a node.
+  /// The failure report's entries for some file operations of a node, with consecutive operations on one file merged.
   private func steps(of operations: [Operation], on node: Int) -> [Step] {
     FileActivity.all(in: operations[...]).map { ($0.moment, "\(NodeID(node)) \($0.words)") }
   }

@@ -11,7 +11,8 @@ package struct BreakpointPlan: Hashable, Sendable {
 
   /// Whether threads and goroutines are delayed between their system calls, to provoke races.
   package var preempts: Bool = false
-  /// The nodes that get no preemption breakpoints, since finding the sites in a large program is costly.
+  /// The nodes that get no breakpoints for delaying threads, since finding the instructions for those in a large
+  /// program is costly.
   package var steadyNodes: [Int] = []
   /// The nodes on which some seeds keep a thread or process from running for up to seconds, as a loaded machine would.
   package var slowNodes: Range<Int> = 0..<0

@@ -29,7 +29,7 @@ struct Breakpoints {
   }
 
   /// Whether breakpoints are needed for preemption, the scenario's named fault injection points or coverage, and so not
-  /// only for `rare-function`.
+  /// only for injecting faults at rarely called functions.
   private var hasOtherUse: Bool { preempts || failpoints.hasMarks || coverage != nil }
 
   /// Whether a thread's calls of functions can trigger `rare-function`, the fault injection point for functions that

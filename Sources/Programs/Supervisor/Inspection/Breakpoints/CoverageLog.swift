@@ -8,14 +8,16 @@ package final class CoverageLog {
   private let path: String
   private var missing: [ObjectIdentifier: Set<Int>] = [:]
 
-  /// Creates the worker's log; nil unless the campaign that has started the worker collects coverage.
+  /// Creates the log of the functions that this worker process reaches; nil unless the parent process, which hands out
+  /// the runs, collects coverage.
   package init?() {
     guard let folder = UserEnvironment.value(of: FunctionCoverage.variable) else { return nil }
     path = "\(folder)/\(getpid())"
   }
 
   #if os(Linux)
-  /// The offsets of a file's own functions that no run of this worker has reached, in no order.
+  /// The offsets, in no order, of a binary's functions that no run in this worker process has reached, without those of
+  /// runtimes and standard libraries.
   func unreached(in table: FunctionTable) -> [Int] {
     guard !table.own.isEmpty else { return [] }
     if let known = missing[ObjectIdentifier(table)] { return Array(known) }
@@ -29,7 +31,10 @@ package final class CoverageLog {
     append([function], of: table, as: FunctionCoverage.reached)
   }
 
-  /// Appends a line for each function to the worker's file, unbuffered, since a worker may be killed at any time.
+  /// Appends a line for each function to this worker process's coverage file, unbuffered, since the process may be
+  /// killed at any time.
+  ///
+  /// `kind` is each line's first byte, which says whether the function merely exists or was reached.
   private func append(_ functions: [CodeFunction], of table: FunctionTable, as kind: UInt8) {
     guard let file = Descriptor.open(path, flags: O_WRONLY | O_CREAT | O_APPEND) else {
       return

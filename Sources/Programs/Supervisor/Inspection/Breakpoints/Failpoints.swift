@@ -8,9 +8,10 @@ import OrreryDisk
 /// that first run after the boot.
 final class Failpoints {
   private struct File {
-    /// The names of the marks (fault injection points) at each function, by the function's offset.
+    /// The names of the fault injection points at each function's entry, by the function's offset.
     ///
-    /// `countdowns` has the number of calls of each function that are left until it triggers the mark `rare-function`.
+    /// The automatic point for rarely called functions is not among them: `countdowns` has the number of calls of each
+    /// function that are left until it triggers that one.
     var marks: [Int: [String]] = [:]
     var countdowns: [Int: Int] = [:]
   }
@@ -23,7 +24,8 @@ final class Failpoints {
 
   /// Whether the cluster's boot is over.
   ///
-  /// No fault is injected during the boot, and a function that runs during it never triggers `rare-function`.
+  /// No fault is injected during the boot, and a function that runs during it never triggers `rare-function`, the
+  /// automatic fault injection point for rarely called functions.
   var hasBooted: Bool = false
   /// The scenario's marks (fault injection points) whose functions are in no file that the node has loaded so far.
   private(set) var unresolved: [BreakpointPlan.Mark]
@@ -39,8 +41,10 @@ final class Failpoints {
 
   var hasMarks: Bool { !marks.isEmpty }
 
-  /// The offsets of a file's functions that need breakpoints because faults can be injected at their entries, in no
-  /// order.
+  /// The offsets, in no order, of a binary's functions that need breakpoints because faults can be injected at their
+  /// entries.
+  ///
+  /// `withRare` includes the functions that may yet trigger the automatic injection point for rarely called functions.
   func offsets(in table: FunctionTable, withRare: Bool) -> [Int] {
     let file: File = files[ObjectIdentifier(table)] ?? survey(table)
     files[ObjectIdentifier(table)] = file
@@ -49,6 +53,8 @@ final class Failpoints {
 
   /// Counts an entry into a function; returns the fault injection points that it triggers, and whether its breakpoint
   /// is still needed.
+  ///
+  /// `withRare` lets the entry count towards the automatic injection point for rarely called functions.
   func enter(_ function: CodeFunction, of table: FunctionTable, withRare: Bool) -> (
     hits: [FailpointHit], stays: Bool
   ) {
@@ -106,8 +112,10 @@ extension SimulatedKernel {
     reach("file-change", by: "\(deed) \(operation.name)")
   }
 
-  /// Reports that a file operation has reached the named fault injection point, if the scenario has automatic
-  /// failpoints and the boot is over.
+  /// Reports that a file operation has reached the fault injection point named `mark`, if the scenario has automatic
+  /// injection points and the cluster's boot is over.
+  ///
+  /// `deed` says for the failure report what the program has just done.
   func reach(_ mark: String, by deed: @autoclosure () -> String) {
     guard let failpoints = host?.failpoints, failpoints.isAutomatic, failpoints.hasBooted else {
       return

@@ -4,18 +4,19 @@ import OrreryPlatform
 package final class FunctionCoverage {
   package struct Function {
     package let package: String
-    /// The function's source file, or if that is unknown the name of its binary, with line zero.
+    /// The function's source file; if that is unknown, this is the name of its binary and the line number is zero.
     package let source: String
     package let line: Int
     package let name: String
-    /// The names of the groups of workers that have reached the function.
+    /// The names of the batches of runs, such as those with and without faults, in which the function was reached.
     package let groups: [String]
   }
 
   static let variable: String = "ORRERY_COVERAGE_FOLDER"
-  /// The first byte of a line in a worker's file, which says whether a function merely exists or was reached.
+  /// The two values of the first byte of a line in a worker process's coverage file, which say whether a function
+  /// merely exists or was reached.
   ///
-  /// The function's fields follow, separated by tabs.
+  /// The function's package, source file, line and name follow, separated by tabs.
   static let (known, reached): (UInt8, UInt8) = (UInt8(ascii: "-"), UInt8(ascii: "+"))
 
   private let folders: WorkingDirectories
@@ -25,7 +26,8 @@ package final class FunctionCoverage {
     folders = try WorkingDirectories()
   }
 
-  /// Makes the worker processes that start from now on report their coverage under the name `group`.
+  /// Makes the worker processes that start from now on report their coverage under the name `group`, so that batches of
+  /// runs, such as those with and without faults, can be compared.
   package func begin(group: String) {
     groups.append((group, folders.directory(of: group)))
     setenv(Self.variable, groups[groups.count - 1].folder, 1)

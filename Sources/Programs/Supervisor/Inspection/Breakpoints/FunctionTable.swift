@@ -82,10 +82,11 @@ final class FunctionTable: Sendable {
     }
   }
 
-  /// Reads a file's functions from its symbols or its debug file; `name` is nil for a part of a runtime.
+  /// Reads a binary's functions from its symbols or its debug file.
   ///
-  /// A stripped library's functions count as the system's. A stripped program's functions count as its own if it
-  /// exports many, as PostgreSQL does.
+  /// `name` is the binary's file name, or nil if it is part of a language runtime, whose functions are not the
+  /// program's own. Nor are those of a stripped library. A stripped program's functions count as its own if it exports
+  /// many, as PostgreSQL does.
   private static func symbols(of file: CodeFile, named name: String?, isProgram: Bool)
     -> [CodeFunction]
   {

@@ -72,9 +72,11 @@ struct GoFunctions {
     (units, index) = version == 0xfb ? (nil, start + 16) : (tables[1], tables[4])
   }
 
-  /// The address to which the functions' entries are relative, which the header lacks if it is relocated at run time.
+  /// The address to which the function addresses in Go's `pclntab` are relative; nil if it cannot be found.
   ///
-  /// A breakpoint at a wrong address would break the program, so many functions must begin with a stack check.
+  /// The table's header lacks it if it is relocated at run time, so it may have to be guessed. A breakpoint at a wrong
+  /// address would break the program, so an address is accepted only if half of a sample of functions then begin with
+  /// Go's stack check.
   private var base: Int? {
     let text: Int = file.sectionAddress(named: ".text") ?? 0
     let guesses: [Int] =

@@ -10,14 +10,16 @@ struct LoadedCode {
   let shift: Int
   /// The instructions of the file at which threads can be delayed; nil if preemption is off.
   var sites: SiteTable?
-  /// Whether `SiteWatch` has set breakpoints at the entries of the file's functions that have not run yet.
+  /// Whether breakpoints have been set at the entries of the file's functions that have not run yet, so that each gets
+  /// its breakpoints for delaying threads when it first runs.
   var isWatched: Bool = false
   /// The number of further hits for which each preemption site keeps its breakpoint, by the site's offset.
   var budgets: [Int: Int] = [:]
   /// The preemption sites whose breakpoints are removed until another thread can run, since no race is possible before.
   var dormant: [CodeFunction] = []
 
-  /// The function or site that may have a breakpoint at an address.
+  /// The function entry, or the instruction at which threads can be delayed, that lies at an address and so may have a
+  /// breakpoint; nil if there is neither.
   func instruction(at address: Int) -> CodeFunction? {
     let offset: Int = address - shift
     return table.byOffset[offset] ?? sites?.entry(at: offset) ?? sites?.site(at: offset)?.code

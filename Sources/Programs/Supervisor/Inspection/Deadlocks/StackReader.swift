@@ -79,7 +79,8 @@ final class StackReader {
 
   /// Demangles a symbol and drops a compiler's suffix such as `.part.0`.
   ///
-  /// What C++ declares within a function is named by the word in `local`.
+  /// A C++ entity that is declared inside a function is shown as that function's name, `::` and the placeholder
+  /// `local`, such as `lambda` or `static`.
   private static func readable(_ symbol: String, local: String) -> String {
     if symbol.hasPrefix("_ZZ") {
       return readable("_Z" + symbol.dropFirst(2).drop { $0 == "Z" }, local: local) + "::" + local

@@ -6,7 +6,9 @@ package final class Debugger {
     case waits(node: String, program: String)
     case refusedWrite
     case detached
-    /// The user has killed the program in gdb; the listener must end Orrery's process, and may read clocks.
+    /// The user has killed the program in gdb.
+    ///
+    /// The receiver of this event must end Orrery's process. Unlike for the other events, it may read real clocks.
     case killed
   }
 

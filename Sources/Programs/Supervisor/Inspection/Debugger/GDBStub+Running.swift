@@ -133,8 +133,8 @@ extension GDBStub {
 }
 
 extension TracedThread {
-  /// The thread's current registers, read and written through ptrace, since the copy in `registers` belongs to the
-  /// tracer.
+  /// The thread's actual registers, read and written directly through ptrace, so that the supervisor's own cached copy
+  /// of them is left alone.
   fileprivate var realRegisters: Registers {
     get {
       var values: Registers = Registers()

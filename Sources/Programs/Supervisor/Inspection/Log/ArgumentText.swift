@@ -89,9 +89,9 @@ struct ArgumentText {
       ? "CPU clock of \(virtual(~(identifier >> 3)))" : ConstantNames.clocks[Int(identifier)]
   }
 
-  /// Formats the value of a futex call, showing a real thread ID in it as the virtual one.
+  /// Formats the value argument of a futex call, showing a real thread ID in it as the virtual one.
   ///
-  /// `pthread_join` and robust mutexes wait on such a word; a small value is more likely a count.
+  /// `pthread_join` and robust mutexes wait on a futex that holds a thread ID; a small value is more likely a count.
   private func futexValue(_ value: Int32) -> String {
     let owner: pid_t = value & FutexQueues.LockWord.owner
     guard waits, owner > 300, virtual(owner) != owner else { return String(value) }
@@ -204,8 +204,8 @@ struct ArgumentText {
 }
 
 extension Launch {
-  /// Makes bytes fit for the call log: masks a server's secrets, or replaces a Maelstrom node's random directory by
-  /// `$TMPDIR`.
+  /// Returns bytes as the log of system calls shows them: with a real server's secrets masked, or, for a program that
+  /// speaks the Maelstrom protocol, with its random temporary directory replaced by `$TMPDIR`.
   func steadying(_ bytes: [UInt8]) -> [UInt8] {
     server == nil ? bytes.replacing(directory.utf8, with: "$TMPDIR".utf8) : secrets.masking(bytes)
   }

@@ -3,7 +3,8 @@ package struct CallLog {
   /// One line of the call log: a system call, a signal, a thread's start or end, or a line that the program has logged.
   package struct Line: Sendable {
     package let node: String
-    /// Whether the line comes from a real server's `setup` command, which has a clock of its own.
+    /// Whether the line comes from the `setup` command that a scenario runs to prepare a server; its times are on a
+    /// separate clock from the server's.
     package let isOfSetup: Bool
     /// When the line was written, on the clock of the node's programs.
     package let time: RawInstant
