@@ -106,7 +106,8 @@ final class CallLogger {
     if let first = table.threads.first { add("+++ killed by Orrery +++", by: first) }
   }
 
-  /// Passes the buffered lines to the listener, followed by the lines that the program itself has logged in `step`.
+  /// Passes the buffered lines of the system call log to its listener, followed by the program's stderr lines in
+  /// `step`.
   func flush(with step: ProgramStep = ProgramStep()) {
     for line in lines { listener.take(line) }
     lines = []

@@ -12,8 +12,10 @@ protocol CallHandler {
   init(call: CallContext)
 }
 
-/// Handlers of calls that are trapped only for real servers, and so can rely on a `Host`, the server's simulated
-/// machine.
+/// Handlers of calls that are trapped only for real servers, the programs that run on a simulated machine with a disk
+/// and network.
+///
+/// They can therefore rely on that machine, a `Host`.
 protocol ServerCallHandler: CallHandler {}
 
 extension ServerCallHandler {

@@ -4,7 +4,8 @@ import OrreryPlatform
 
 /// The table of all system calls, from which the seccomp filter is compiled and trapped calls are dispatched.
 ///
-/// There is one for real servers, and one for Maelstrom nodes, which are programs that talk through stdin and stdout.
+/// There is one for real servers, which have a simulated disk and network, and one for Maelstrom nodes, which are
+/// programs that talk through stdin and stdout.
 final class CallTable: Sendable {
   /// The system calls under one heading of the generated reference page.
   struct Section: Sendable {
@@ -71,18 +72,18 @@ final class CallTable: Sendable {
     if case .trap(.poll, _) = handling(of: row).action { true } else { false }
   }
 
-  /// Whether a call at which a thread has stopped needs no handler, and can run unchanged in the real kernel.
+  /// Whether a system call at which a thread has stopped needs no handler, and can run unchanged in the real kernel.
   ///
-  /// Such a call stops only to record state that snapshots cannot restore, or because its process has no seccomp
-  /// filter.
+  /// Such a call stops only so that the supervisor can note kernel state that a snapshot of the process could not
+  /// restore, or because its process has no seccomp filter.
   func isNative(_ row: SystemCall, for thread: TracedThread) -> Bool {
     if case .allow = handling(of: row).action { return true }
     return !row.conditions.isEmpty
       && !row.conditions.contains { $0.holds(in: thread.registers) }
   }
 
-  /// Whether a call is handled as soon as it is trapped, without taking virtual time or letting another thread be
-  /// scheduled.
+  /// Whether a system call is handled as soon as it is trapped, without taking virtual time or letting another thread
+  /// run first.
   func isImmediate(_ row: SystemCall, in context: CallContext) -> Bool {
     if context.kernel.host?.mounts.isEmpty == false, case .trap = handling(of: row).action,
       !VolumeCalls(context).targets.isEmpty

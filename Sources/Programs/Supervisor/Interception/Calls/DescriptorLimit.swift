@@ -3,7 +3,8 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// The injected fault of running out of file descriptors: a process cannot have more open than when the fault began.
+/// The injected fault of running out of file descriptors: no process can have more descriptors open than when the fault
+/// began.
 ///
 /// The real `RLIMIT_NOFILE` would not do: it limits numbers rather than counts, and a program can raise it.
 struct DescriptorLimit {
@@ -11,17 +12,19 @@ struct DescriptorLimit {
     open openat creat socket accept accept4 dup fcntl epoll_create epoll_create1 eventfd eventfd2 timerfd_create
     signalfd signalfd4 inotify_init inotify_init1 memfd_create pidfd_open pipe pipe2 socketpair
     """.split(whereSeparator: \.isWhitespace)
-  /// The threshold of a busy loop: more than `failures` failed `accept` calls in a row, each within `gap` of the last.
+  /// What counts as a busy loop on `accept`: more than `failures` failed calls in a row, each within `gap` of the one
+  /// before.
   private static let spin: (failures: Int, gap: Nanoseconds) = (300, .milliseconds(50))
 
   var isInEffect: Bool = false
-  /// The name of the first system call that the limit has failed since the node's `Host` last took this value.
+  /// The name of the first system call that the descriptor limit has failed; nil if none has failed since the last
+  /// report of one.
   var failedCall: String?
   var isSpinning: Bool = false
   private var streak: (count: Int, until: ProgramInstant) = (0, .start)
 
-  /// Wraps a server's handling of a call so that it fails with `EMFILE` under the limit, if the call creates
-  /// descriptors.
+  /// Wraps the handling of a system call that creates descriptors, so that it fails with `EMFILE` while an injected
+  /// fault limits them.
   static func guarding(_ handling: SystemCall.Handling, of name: String) -> SystemCall.Handling {
     guard makers.contains(name[...]) else { return handling }
     let action: SystemCall.Handling.Action

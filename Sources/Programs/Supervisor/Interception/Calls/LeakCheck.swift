@@ -16,7 +16,8 @@ struct LeakCheck: CallHandler {
 
   /// Whether the current system call comes from a sanitizer's runtime.
   ///
-  /// A sanitizer makes its calls without libc, so the file that has the call also has the name of its variable.
+  /// A sanitizer makes its calls without libc, so the executable or library with the calling instruction then also
+  /// contains the string `LSAN_OPTIONS`.
   private var isCallerSanitizer: Bool {
     let maps: ProcessFile = ProcessFile("maps", of: thread.identifier)
     guard let (mapping, _) = maps.mapping(of: thread.registers.instruction),
@@ -29,8 +30,8 @@ struct LeakCheck: CallHandler {
       ?? false
   }
 
-  /// Returns the text of `/proc/self/environ` with `detect_leaks=0` added if a sanitizer reads it, unless the user has
-  /// set that option.
+  /// Returns the contents of `/proc/self/environ`, with `detect_leaks=0` added if the reader is a sanitizer and the
+  /// user has not set that option.
   func turnedOff(in environment: [UInt8]) -> [UInt8] {
     let entries: [ArraySlice<UInt8>] = environment.split(separator: 0)
     let value = { (name: String) -> ArraySlice<UInt8> in

@@ -40,7 +40,8 @@ struct SandboxDenial: Sendable {
     self.errors = errors
   }
 
-  /// Wraps a server's handling of a privileged call so that a failure which only the sandbox causes is reported.
+  /// Wraps the handling of a privileged system call, so that the user is told if it fails only because the program runs
+  /// in a user namespace.
   static func watching(_ handling: SystemCall.Handling, of name: String) -> SystemCall.Handling {
     guard let denial = byCall[name[...]] else { return handling }
     let action: SystemCall.Handling.Action
@@ -53,8 +54,8 @@ struct SandboxDenial: Sendable {
     return SystemCall.Handling(support: handling.support, action: action)
   }
 
-  /// Returns the name under which a denied call is reported, which is the one that programmers know, such as
-  /// `setrlimit`.
+  /// Returns the name that reports give to a denied system call: the one that programmers know, such as `setrlimit` for
+  /// `prlimit64`.
   private static func refusal(of call: CallContext) -> String {
     switch call.name {
     case "ioctl": "ioctl 0x\(String(call[1] as UInt32, radix: 16))"
@@ -76,8 +77,8 @@ struct SandboxDenial: Sendable {
 }
 
 extension ServerCallHandler {
-  /// Fails a privileged call, and reports it as unsimulated only if the caller has the capability with which Linux
-  /// would grant it.
+  /// Fails a privileged call with the errno `code`, and reports it to the user as an unsimulated feature if the caller
+  /// has the capability with which Linux would allow it.
   func deny(_ name: String, needing capability: Credentials.Capability, with code: Int32)
     -> Treatment
   {

@@ -10,7 +10,7 @@ final class SystemCall: Sendable {
   enum Support: String {
     /// The supervisor decides the call, as Linux would.
     case simulated
-    /// The supervisor decides the call, with differences from Linux that the row's note names.
+    /// The supervisor simulates the system call, with differences from Linux that the reference page lists.
     case partial
     /// The real kernel executes the call without the supervisor.
     case native
@@ -22,10 +22,13 @@ final class SystemCall: Sendable {
   enum Timing: Sendable {
     /// The call takes virtual time and is a scheduling point, so another thread may run before it is handled.
     case step
-    /// The call is timed like `step`, and is a poll such as a reading of the clock; a loop of only such calls is busy
-    /// waiting.
+    /// The call is a poll, such as a reading of the clock, that takes virtual time and lets another thread be scheduled
+    /// first.
+    ///
+    /// A loop of only such calls counts as busy waiting.
     case poll
-    /// The call takes no virtual time, and no other thread runs unless it blocks; so trapping it changes no run.
+    /// The call takes no virtual time, and no other thread runs unless it blocks; so trapping it affects neither timing
+    /// nor the schedule.
     case immediate
     case immediateIf(@Sendable (CallContext) -> Bool)
   }
@@ -96,14 +99,16 @@ final class SystemCall: Sendable {
   /// The state that the call creates in the real kernel and that a snapshot cannot restore; nil if it creates none, or
   /// snapshots detect it themselves.
   let unrestored: UnrestoredState?
-  /// The name of the test function in `Tests/Nodes` that makes the call on Linux and under the supervisor, to compare
-  /// them.
+  /// The name of the test function in `Tests/Nodes` that makes this system call both natively and under the supervisor,
+  /// to compare the results.
   let probe: String?
   /// The call's differences from Linux, in Markdown, for the reference page.
   let note: String
 
-  /// Creates a row of the table; `all` is the handling for whichever of `nodes` (Maelstrom nodes) and `servers` is not
-  /// given.
+  /// Creates the description of one system call, with its handling for each kind of program.
+  ///
+  /// `nodes` is for programs that talk through stdin and stdout (Maelstrom nodes), `servers` for those with a simulated
+  /// disk and network, and `all` for whichever of the two is not given.
   init(
     _ name: String, _ arguments: [ArgumentFormat], probe: String? = nil, all: Handling = .native,
     nodes: Handling? = nil, servers: Handling? = nil,
@@ -126,9 +131,10 @@ final class SystemCall: Sendable {
     (self.probe, self.note) = (probe, note)
   }
 
-  /// Creates the rows of calls that the real kernel executes for all programs, from names separated by spaces.
+  /// Describes system calls that the real kernel executes for all programs, given their names separated by spaces.
   ///
-  /// Nothing else is known about them, so `unrestored` has no default.
+  /// `unrestored` is the kernel state that they create and that a snapshot cannot restore. It has no default, since the
+  /// supervisor knows nothing else about these calls.
   static func native(_ names: String, unrestored: UnrestoredState?, note: String = "")
     -> [SystemCall]
   {
@@ -137,7 +143,7 @@ final class SystemCall: Sendable {
     }
   }
 
-  /// Creates the rows of calls that fail with an errno for all programs, from names separated by spaces.
+  /// Describes system calls that fail with the errno `code` for all programs, given their names separated by spaces.
   static func refused(_ names: String, with code: Int32, note: String) -> [SystemCall] {
     names.split(whereSeparator: \.isWhitespace).map {
       SystemCall(String($0), [], all: .refused(with: code), note: note)

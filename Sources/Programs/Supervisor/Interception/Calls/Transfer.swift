@@ -77,7 +77,7 @@ enum Transfer {
     return (bytes, hasMore)
   }
 
-  /// How many bytes one read may put into some buffers.
+  /// How many bytes one read may put into the buffers: the sum of their lengths, up to 1 GiB.
   static func room(in buffers: [IOVector]) -> Int {
     buffers.reduce(0) { min($0 + min($1.length, 1 << 30), 1 << 30) }
   }

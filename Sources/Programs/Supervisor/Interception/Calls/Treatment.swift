@@ -23,8 +23,10 @@ enum Treatment {
 
   static func failure(_ code: Int32) -> Treatment { .answer(-Int(code)) }
 
-  /// A treatment in which the real kernel executes the call, and the simulated disk records a change according to its
-  /// result.
+  /// The decision to let the real kernel execute a system call, and to pass its result to `change`, the simulated
+  /// disk's record of it.
+  ///
+  /// `arguments` has replacements for the call's arguments, by index.
   static func recording(_ change: DiskChange, arguments: [Int: Int] = [:]) -> Treatment {
     .rewrite(arguments: arguments) { result in
       change.finish(result)
@@ -32,7 +34,7 @@ enum Treatment {
     }
   }
 
-  /// Returns this treatment extended by `work`, which gets the call's result if the call succeeds.
+  /// Returns this decision on a system call, extended to run `work` with the call's result if the call succeeds.
   func onSuccess(_ work: @escaping (Int) -> Void) -> Treatment {
     switch self {
     case .execute: return Treatment.rewrite().onSuccess(work)

@@ -1,18 +1,21 @@
 #if os(Linux)
 import OrreryLinux
 
-/// State that a system call creates in the real kernel, and that a snapshot does not restore.
+/// State that a system call creates in the real kernel, and that restoring a snapshot of the program's processes does
+/// not bring back.
 ///
 /// Such a call is always trapped for a server. No snapshot is taken while its state may exist. If a run that began at a
 /// snapshot would leak the state to the next run from that snapshot, it is repeated from the start instead.
 struct UnrestoredState: Sendable {
   typealias Condition = @Sendable (CallContext) -> Bool
 
-  /// A phrase for the state that completes "a process has …", in the note that says why a run has no snapshot.
+  /// A phrase for this kernel state that completes "a process has …", in the message that tells the user why no
+  /// snapshot could be taken.
   let name: String
   private let outlivesProcess: Bool
   private let isMade: Condition
-  /// The index of the argument with the ID of the affected process, if that need not be the caller.
+  /// The index of the system call's argument with the ID of the process that gets this state; nil if that is always the
+  /// caller.
   private var target: Int?
 
   /// Describes state that ends with its process, and that the process's children may inherit.
@@ -24,7 +27,8 @@ struct UnrestoredState: Sendable {
     UnrestoredState(name: name, outlivesProcess: false, isMade: isMade, target: target)
   }
 
-  /// Describes state of a file or namespace, which all runs from one snapshot share.
+  /// Describes kernel state that belongs to a file or namespace, and so outlives its process and would leak between
+  /// runs resumed from one snapshot.
   static func ofNode(_ name: String, when isMade: @escaping Condition = { _ in true })
     -> UnrestoredState
   {

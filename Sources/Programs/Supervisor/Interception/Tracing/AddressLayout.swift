@@ -22,7 +22,7 @@ struct AddressLayout {
   private let mappings: [Mapping]
   private let program: [Range<Int>]
   private let loader: [Range<Int>]
-  /// How many bytes `moveProgram` has shifted the executable's mappings by.
+  /// The number of bytes by which the executable's mappings have been moved from where exec put them.
   private var distance: Int = 0
 
   init(of mappings: [Mapping], stack: InitialStack, draw: Draw, by inject: ExecInjector) {
@@ -68,8 +68,8 @@ struct AddressLayout {
     stack.values[.entry]? += shift
   }
 
-  /// Reserves the top of the `mmap` area down to a seeded address, which hides the size and address of the kernel's own
-  /// mappings.
+  /// Reserves the top of the `mmap` area down to an address derived from the seed, so that later mappings do not depend
+  /// on where the kernel has put the loader and the vDSO.
   ///
   /// The reserved range counts against `RLIMIT_AS` and `RLIMIT_MEMLOCK`, so it is small.
   func reserveTop() {
@@ -100,9 +100,10 @@ struct AddressLayout {
     }
   }
 
-  /// Moves the heap to a seeded address, and tells the real kernel the new layout for `/proc` and debuggers.
+  /// Moves the heap to an address derived from the seed, and tells the real kernel the new layout for `/proc` and
+  /// debuggers.
   ///
-  /// The stack must have been written before.
+  /// `stack` must already have been written to the process's memory.
   func publish(_ stack: InitialStack) {
     let (thread, pointer): (TracedThread, Int) = (inject.thread, inject.registers.stack)
     let bounds: [Int] = ProcessFile("stat", of: thread.identifier).numbers([

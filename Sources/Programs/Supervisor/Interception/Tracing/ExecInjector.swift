@@ -16,7 +16,10 @@ final class ExecInjector {
   private let mask: UInt64
   private let firstCode: Int
 
-  /// Blocks all signals, and puts a `syscall` instruction at the entry point; nil if the process is dead.
+  /// Prepares a process that has just called exec for injected system calls; nil if the process is dead.
+  ///
+  /// It blocks all signals, and puts a `syscall` instruction at the entry point. `isInExec` says that the thread has
+  /// yet to return from exec.
   init?(_ thread: TracedThread, isInExec: Bool) {
     guard !isInExec || Self.finishCall(of: thread) else { return nil }
     thread.transferRegisters(.getRegisters)

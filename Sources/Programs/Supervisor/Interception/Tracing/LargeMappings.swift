@@ -8,23 +8,27 @@ import OrreryLinux
 /// read, so each is first tried right below the last.
 struct LargeMappings {
   static let leastSize: Int = 2 << 20
-  /// How far below the top the mappings may go before freed addresses are used again.
+  /// How many bytes below the top of their address range large mappings may be placed before freed addresses are used
+  /// again.
   private static let reach: Int = 64 << 30
 
   private let top: Int
-  /// The address of the latest large mapping; nil if the room below it turned out to be taken.
+  /// The address of the process's latest mapping of 2 MiB or more; nil if the addresses below it turned out to be
+  /// taken.
   var last: Int?
 
   init(top: Int) {
     (self.top, last) = (top, top)
   }
 
-  /// An address right below the latest mapping, which is probably free; nil if a search is needed.
+  /// Returns a probably free address for `size` bytes, right below the latest large mapping; nil if the process's
+  /// mappings must be searched for room.
   func guess(for size: Int) -> Int? {
     last.flatMap { top - $0 + size <= Self.reach ? $0 - size : nil }
   }
 
-  /// The highest address with enough room, given the ascending ranges that are taken.
+  /// Returns the highest address for a large mapping of `size` bytes, given the occupied ranges in ascending order; nil
+  /// if there is none.
   func search(for size: Int, among taken: [Range<Int>]) -> Int? {
     var end: Int = top
     for range in taken.reversed() where range.lowerBound < end {

@@ -8,8 +8,9 @@ import OrreryPlatform
 /// Pages of files do not count, since the kernel can drop them. An exact count walks the page tables, so it is
 /// made only when a quick one, which counts a shared page for every process, exceeds the limit.
 struct MemoryAccount {
-  /// The virtual time after which the exact count is repeated, since a copy on write uses memory without changing the
-  /// quick count.
+  /// The virtual time after which a program's memory is counted exactly again, from its page tables.
+  ///
+  /// The cheap count of resident bytes is not enough, since a copy on write uses memory without changing it.
   private static let interval: Nanoseconds = .milliseconds(100)
   /// The prefixes of the names that shared memory has in `/proc/PID/maps`.
   static let sharedNames: [String] = [
@@ -22,14 +23,14 @@ struct MemoryAccount {
   /// The node's memory usage as `/proc` and `/sys` last reported it, and when that was measured.
   var shownUsage: (time: ProgramInstant, bytes: Int)?
   private let limit: Int
-  /// How much longer the program has to run, in real time, before it can have reached its memory limit and is measured
-  /// again.
+  /// The real time for which the program can still run without possibly reaching its memory limit, and so without being
+  /// measured.
   private var respite: Duration = .zero
-  /// An upper bound on the bytes that the program shares with its forked snapshots, and that are thus missing from its
-  /// own count.
+  /// An upper bound on the bytes that the program shares with snapshots (suspended forks of its processes), and that
+  /// its measured usage therefore lacks.
   private var frozen: Int = 0
-  /// When the memory was last counted exactly, and the quick count (resident bytes) above which it could exceed the
-  /// limit.
+  /// When the program's memory was last counted exactly, and the total of resident bytes above which it could have
+  /// exceeded its limit since.
   private var last: (time: ProgramInstant, ceiling: Int)?
   /// The files from `memfd_create`, which take memory without being mapped.
   private var files: [(process: TracedProcess, number: Int32, inode: Inode)] = []

@@ -23,9 +23,9 @@ struct ProgramImage {
   /// Each takes 5 ns of virtual time, so together they take less than one trapped call.
   static let fastReadings: Int64 = 32
 
-  /// The offsets of the vDSO's functions and of its section headers, which are the same in every process.
+  /// The offsets of the vDSO's functions and of its ELF section headers, which are the same in every process.
   ///
-  /// Nothing reads the headers, so the patched code overwrites them.
+  /// Nothing reads the headers, so the supervisor's replacement code for the clock functions is written over them.
   private static let layout: Layout? = readLayout()
 
   private typealias Layout = (functions: [(name: String, offset: Int)], spare: Int)
@@ -48,9 +48,11 @@ struct ProgramImage {
   }
 
   let thread: TracedThread
-  /// Whether the process belongs to a real server, whose `gettimeofday` the vDSO answers without a trap.
+  /// Whether the process belongs to a server on a simulated machine, whose `gettimeofday` the vDSO answers without a
+  /// trap.
   ///
-  /// A Maelstrom node traps at each such call, since its published seeds depend on that.
+  /// A Maelstrom node, which talks through stdin and stdout, traps at each such call, since the runs of its published
+  /// seeds depend on that.
   let isOfServer: Bool
   private let hasHooks: Bool
 
@@ -59,8 +61,9 @@ struct ProgramImage {
     hasHooks = host?.plan.breakpoints.preempts == true
   }
 
-  /// Seeds the process's addresses and patches its code; returns the address of its `ClockWords`, or nil if the vDSO
-  /// had to be hidden.
+  /// Derives the process's address layout from the seed, and patches its code and its vDSO.
+  ///
+  /// Returns the address from which the vDSO reads the virtual time, or nil if the process gets no vDSO.
   func prepare(by randomness: ProgramRandomness, isInExec: Bool) -> Pointer<ClockWords>? {
     let mappings: [Mapping] = ProcessFile("maps", of: thread.identifier).mappings(onlyShared: false)
     CodePatch.write(\.replacement, in: mappings, of: thread)

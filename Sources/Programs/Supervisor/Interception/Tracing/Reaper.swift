@@ -99,7 +99,8 @@ struct Reaper {
 
   /// Reaps the zombie children of an ended process.
   ///
-  /// If Orrery is a subreaper (see `Orphans`) they become its own children, and would report their deaths again.
+  /// If Orrery's own process is a subreaper (`PR_SET_CHILD_SUBREAPER`), they become its children, and would report
+  /// their deaths again.
   private func reapZombies(of parent: TracedProcess) {
     for child in kernel.table.processes
     where child.parent === parent && child.hasEnded && !child.isReaped {

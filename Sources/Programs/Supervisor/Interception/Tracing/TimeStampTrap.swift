@@ -10,7 +10,7 @@ import OrreryPlatform
 /// stays off under `LD_PRELOAD`, since some allocators read clocks.
 enum TimeStampTrap {
   private static let isSafe: Bool = Architecture.sharesCounterTrap && getenv("LD_PRELOAD") == nil
-  /// `PR_SET_TSC`, and its two modes.
+  /// The `prctl` option `PR_SET_TSC`, and its modes `PR_TSC_ENABLE` and `PR_TSC_SIGSEGV`, which allow and trap `rdtsc`.
   private static let (setMode, enabled, trapping): (Int, Int, Int) = (26, 1, 2)
 
   /// A treatment that replaces a thread's call by the `prctl` that lets `rdtsc` run natively again.
@@ -18,7 +18,8 @@ enum TimeStampTrap {
     .rewrite(call: .control, arguments: [0: setMode, 1: enabled])
   }
 
-  /// Turns the trap of `rdtsc` off for the calling thread, for when Orrery has to exit from within `sharing`.
+  /// Lets the calling thread execute `rdtsc` again, for when Orrery has to exit while that instruction traps in its own
+  /// thread.
   static func lift() { RealCall.control(setMode, enabled) }
 
   static func sharing<Result>(_ work: () -> Result) -> Result {

@@ -9,8 +9,10 @@ final class TracedProcess {
   static let leastVirtualIdentifier: pid_t = 5_000_000
 
   private(set) var identifier: pid_t
-  /// The stand-in child that the parent waits for in place of this process; nil unless both were restored from a
-  /// snapshot.
+  /// The dummy child that the parent waits for in place of this process; nil unless parent and child were restored from
+  /// a snapshot.
+  ///
+  /// A restored process is a fork of its suspended original, so its parent cannot wait for it directly.
   var proxy: ProxyChild?
   /// Whether the process was restored from a snapshot, so that its real parent is the suspended original that it was
   /// forked from.
@@ -32,7 +34,7 @@ final class TracedProcess {
   /// Measures the process's resident memory; nil once it has ended, since a zombie must not cost the supervisor
   /// descriptors.
   private(set) var memory: MemoryGauge?
-  /// The address of the words from which the process's patched vDSO reads the time; see `ProgramImage`.
+  /// The address in the process's memory where the supervisor writes the virtual time for the patched vDSO to read.
   var clockAddress: Pointer<ProgramImage.ClockWords>?
   var publishedTime: (now: RawInstant, offset: RawDuration)?
   var signals: SignalDelivery.ProcessState = SignalDelivery.ProcessState()
@@ -41,7 +43,8 @@ final class TracedProcess {
   var files: DescriptorTable
   /// The executable and libraries that the process has loaded, if breakpoints are in use.
   var code: [LoadedCode]
-  /// How many threads the program had started when breakpoints for preemption were last planted in this process's code.
+  /// How many threads the program had started when the supervisor last put breakpoints, at which it can preempt a
+  /// thread, into this process's code.
   var threadsSeen: Int = 0
   var hasDormantSites: Bool = false
   /// How often the process has called `nanosleep` with no other call between.
@@ -83,8 +86,8 @@ final class TracedProcess {
     handle = Descriptor(owning: Int32(RealCall.openProcess(Int(identifier), 0)))
   }
 
-  /// The real process ID that the parent waits for, which is that of the stand-in `proxy` after a snapshot was
-  /// restored.
+  /// The real process ID that the parent waits for: this process's own, or after the restore of a snapshot that of a
+  /// dummy child which ends when it does.
   var childIdentifier: pid_t { proxy?.identifier ?? identifier }
 
   /// Points this record at the forked process that replaces the original when a snapshot is restored.

@@ -69,7 +69,8 @@ extension TracedThread {
     }
   }
 
-  /// Decodes the instruction at an address, which may be the last of its mapping.
+  /// Decodes the machine instruction at an address, even if readable memory ends right after it; nil if it cannot be
+  /// read or decoded.
   func instruction(at address: Int) -> Instruction? {
     let code: [UInt8]? =
       read(Instruction.greatestLength, at: Pointer(address))

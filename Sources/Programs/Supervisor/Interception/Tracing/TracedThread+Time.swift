@@ -2,8 +2,9 @@
 import OrreryLinux
 
 extension TracedThread {
-  /// The most nanoseconds by which the time in the vDSO may lag, which saves a write to the process's memory at most
-  /// calls.
+  /// The most nanoseconds by which the virtual time that a process reads through its vDSO may lag.
+  ///
+  /// Allowing this lag saves a write to the process's memory at most system calls.
   private static let mostStaleness: RawDuration = 2_000
 
   /// How many more clock readings the process's vDSO answers without a trap; negative once a reading has trapped.
@@ -16,7 +17,10 @@ extension TracedThread {
     if let debt = load.takeDebt() { clock.spend(clock.varying(debt)) }
   }
 
-  /// Writes the virtual time to where the process's vDSO reads it, unless the value there is still recent enough.
+  /// Writes the virtual time into the process's memory for its vDSO to read, unless the value there is still recent
+  /// enough.
+  ///
+  /// It is always written if `isPolling`.
   func publishTime(of kernel: SimulatedKernel, isPolling: Bool) {
     guard let address = process.clockAddress else { return }
     let now: RawInstant = kernel.clock.reading(of: .monotonic)

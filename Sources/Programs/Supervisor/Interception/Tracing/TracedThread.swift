@@ -22,7 +22,8 @@ final class TracedThread {
     /// Whether the thread has already had to wait in this call.
     var hasWaited: Bool = false
     var deadline: ProgramInstant?
-    /// Whether the call is a non-blocking poll that is made to wait, because many polls in a row have found nothing.
+    /// Whether the call is a non-blocking poll that the supervisor blocks briefly, because the program is busy-waiting
+    /// with polls that find nothing.
     var isDozing: Bool = false
     /// The call's result, if that is already decided, as when another thread has woken a futex waiter.
     var result: Int?
@@ -51,11 +52,12 @@ final class TracedThread {
   /// The work that is left for when the real kernel has executed a call: mapping its result and restoring its
   /// arguments.
   struct Sequel {
-    /// The special result by which `finish` makes the thread repeat its system call; it lies outside the range of
-    /// errnos.
+    /// The value that a closure which maps a system call's result returns to make the thread repeat the call; it lies
+    /// outside the range of errnos.
     static let again: Int = -4_096
 
-    /// The registers before the call was rewritten, if it was.
+    /// The thread's registers before the supervisor replaced its system call or the arguments; nil if it replaced
+    /// nothing.
     let original: Registers?
     let finish: (Int) -> Int
   }
@@ -68,7 +70,8 @@ final class TracedThread {
   let process: TracedProcess
   /// The thread's position, from one, in the order in which its program has started threads and processes.
   var number: Int = 0
-  /// Whether the scheduler has already delayed the thread before its next time slice, so that it is not delayed twice.
+  /// Whether the scheduler has already injected a delay before the thread's next time slice, so that it is not delayed
+  /// twice.
   var hasWaitedForTurn: Bool = false
   var registers: Registers = Registers()
   /// The trapped call at which the thread is stopped; nil at any other stop.
@@ -96,8 +99,10 @@ final class TracedThread {
     virtualIdentifier = virtual ?? process.virtualIdentifier
   }
 
-  /// Drops the NFS request and the pipe end of an ended thread's call, since a snapshot may keep the thread's record
-  /// alive.
+  /// Marks an ended thread as not runnable, and releases the NFS request or named pipe that its last system call was
+  /// waiting on.
+  ///
+  /// They are released explicitly because a snapshot may keep this object alive.
   func end() {
     isRunnable = false
     call?.request = nil
@@ -107,7 +112,7 @@ final class TracedThread {
   /// Whether the thread is stopped or blocked in the given system call.
   func isIn(_ other: RealCall) -> Bool { call?.row.number == other.number }
 
-  /// Whether the thread's current call is a new try of the blocking lock or IPC call in `attempt`.
+  /// Whether the thread's current system call is a retry of a lock or System V IPC call that had to wait.
   var isRetrying: Bool { attempt?.stack == registers.stack }
 
   /// The mask of the signals that are pending for the thread or its process, whether or not they are blocked.
@@ -166,7 +171,8 @@ final class TracedThread {
     transferRegisters(.setRegisters)
   }
 
-  /// Maps the result of a call that the real kernel has executed, and gives the program its original arguments back.
+  /// Completes a system call that the real kernel has executed for the supervisor: lets its handler translate the
+  /// result, and restores the arguments that were replaced.
   func finishCall() {
     guard let sequel = sequel.take() else { return }
     // The result may take the register of the first argument.
@@ -186,7 +192,8 @@ final class TracedThread {
     RealCall.ptrace(request.rawValue, Int(identifier), address, data)
   }
 
-  /// Reads the thread's real registers into `registers`, or writes them back, as the request says.
+  /// Copies the thread's registers from the kernel into this object if `request` is `getRegisters`, and otherwise back
+  /// to the kernel.
   func transferRegisters(_ request: TraceRequest) {
     if request == .getRegisters {
       registers.load(from: identifier)

@@ -17,8 +17,8 @@ final class Tracer {
   /// The IDs of new threads whose first stop was reported before their parent's `clone` event.
   private var earlyStops: [pid_t] = []
 
-  /// Whether a timer or another thread could have acted when a thread was stopped for computing beyond the
-  /// `spin_limit`.
+  /// Whether a timer or another thread could have acted when a thread was stopped for computing too long without
+  /// a system call.
   private(set) var hasStarvedOthers: Bool = false
 
   init(of kernel: SimulatedKernel, watchdog: Watchdog) {
@@ -75,7 +75,8 @@ final class Tracer {
     return true
   }
 
-  /// Applies the decision on a thread's call; returns true if the thread can be resumed, and false if it has to wait.
+  /// Applies the supervisor's decision on a thread's trapped system call; returns true if the thread can be resumed,
+  /// and false if it blocks.
   private func carryOut(_ treatment: Treatment, for thread: TracedThread) -> Bool {
     let treatment: Treatment = kernel.log?.observing(treatment, of: thread) ?? treatment
     pacer.observe(treatment, of: thread)
@@ -167,8 +168,9 @@ final class Tracer {
     return true
   }
 
-  /// Resumes a thread after an emulated instruction, or preempts it if it loops on those; returns whether its time
-  /// slice continues.
+  /// Resumes a thread after an emulated instruction such as `rdtsc`, or preempts it if it loops on such instructions.
+  ///
+  /// Returns whether the thread's time slice continues.
   private func goOn(afterStopOf thread: TracedThread) -> Bool {
     watchdog.interrupter.noteProgress()
     return goOn(thread, after: preemptor.noteStop(of: thread))
@@ -211,10 +213,10 @@ final class Tracer {
     return goOn(thread, after: .goesOn)
   }
 
-  /// Whether a thread must stop before a call because the program has reached a failpoint, a place for injecting a
-  /// fault.
+  /// Whether a thread must stop before a system call because the program has reported a failpoint, a place in its code
+  /// where the simulator may inject a fault.
   ///
-  /// A call that is trapped only for the call log does not count, since the log must not change the run.
+  /// A call that is trapped only for the strace-like log does not count, since logging must not change the run.
   private func awaitsFaults(before row: SystemCall) -> Bool {
     guard case .trap = calls.handling(of: row).action else { return false }
     return !kernel.streams.step.failpoints.isEmpty
@@ -249,7 +251,8 @@ final class Tracer {
     return true
   }
 
-  /// Records the function in which a thread has computed beyond the `spin_limit`, and kills the program.
+  /// Records the function in which a thread has computed for longer than the user's limit (`spin_limit`), and kills the
+  /// program.
   ///
   /// An interpreter gets SIGINT instead, so that it prints its traceback.
   private func locateSpin(of thread: TracedThread) {

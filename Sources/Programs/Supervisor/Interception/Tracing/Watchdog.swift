@@ -16,32 +16,34 @@ final class Watchdog: Sendable {
     var sleep: RawDuration = 0
   }
 
-  /// How many instructions the supervisor has single-stepped, and their processor time, which is exempt from the
-  /// program's limits.
+  /// How many instructions the supervisor has single-stepped, and the nanoseconds of processor time that this took,
+  /// which do not count against the program's time limits.
   private struct Stepping {
     var isUnderWay: Bool = false
     var steps: Int64 = 0
     var time: RawDuration = 0
   }
 
-  /// How many more checks a program that has exceeded `spin_limit` survives, so that it can print a traceback.
+  /// How many more of the watchdog's periodic checks a program survives after computing for too long, so that it can
+  /// print a traceback.
   private static let lastLooks: Int = 20
 
-  /// A period in which the program has not paused, written output or read the clock, with the processor time of its
-  /// processes.
+  /// A period in which the program has only computed, without waiting, writing output or reading the clock.
   ///
-  /// Each process's time is noted at the first and at the latest check of the period.
+  /// It holds each process's processor time at the watchdog's first and latest check in that period.
   private struct Stretch {
     let number: Int
     var times: [pid_t: (first: RawDuration, latest: RawDuration)] = [:]
   }
 
-  /// The multiple of `spin_limit` for which a program may compute without pausing, writing output or reading the clock.
+  /// How long a program may compute without waiting, writing output or reading the clock, as a multiple of the limit on
+  /// computing between two system calls (`spin_limit`).
   ///
-  /// An endless loop with a garbage collector does make calls, so the limit between two calls would never end it.
+  /// An endless loop with a garbage collector does make calls, so that limit alone would never end it.
   private static let spinsPerStretch: Int64 = 3
-  /// The real time between two checks of the limits; they read `/proc`, and so are rarer than the checks for
-  /// preemption.
+  /// The nanoseconds of real time between two checks of the programs' time and memory limits.
+  ///
+  /// These checks read `/proc`, and so are rarer than the checks for whether to preempt a thread.
   private static let interval: RawDuration = 12 * Interrupter.interval
   private static let all: Mutex<[Watchdog]> = Mutex([])
   private static let thread: pthread_t = startThread()
@@ -56,7 +58,8 @@ final class Watchdog: Sendable {
     return thread
   }
 
-  /// The processor time that a thread gets beyond `spin_limit`, in which it can still be preempted instead of killed.
+  /// The nanoseconds of processor time that a thread gets beyond its limit on uninterrupted computing (`spin_limit`),
+  /// in which it can still be preempted instead of killed.
   private static let grace: RawDuration = 200_000_000
 
   let interrupter: Interrupter
@@ -70,8 +73,8 @@ final class Watchdog: Sendable {
   let node: String
   private let isHeld: Atomic<Bool> = Atomic(false)
   private let signsOfLife: Atomic<Int> = Atomic(0)
-  /// How often the program has been idle so far; if that equals `sampledPauses`, it has been busy since the watchdog
-  /// last sampled it.
+  /// How often the program has been idle so far; if that is unchanged since the watchdog's last sample, it has been
+  /// busy throughout.
   private let idlePauses: Atomic<Int> = Atomic(0)
   private let sampledPauses: Atomic<Int> = Atomic(-1)
   private let stepping: Mutex<Stepping> = Mutex(Stepping())
@@ -88,19 +91,20 @@ final class Watchdog: Sendable {
     Self.all.withLock { $0.append(self) }
   }
 
-  /// Starts the watchdog's thread again in a fork of Orrery, since no thread survives `fork`.
+  /// Starts the watchdog's background thread again in a forked child of Orrery's process, since `fork` does not copy
+  /// that thread.
   static func restartAfterFork() { _ = startThread() }
 
   /// Watches another process group from now on, after the program was restored from a snapshot.
   func move(toGroup group: pid_t) { leader.store(group, ordering: .relaxed) }
 
-  /// Why the program was killed, if it was.
+  /// The limit violation for which the watchdog has killed the program; nil if there is none.
   var verdict: ProgramFailure? { state.withLock { $0.verdict } }
 
   /// The names of the thread that was running when the program was killed, and of its process.
   var blamedThread: String? { blamed.withLock { $0 } }
 
-  /// The mean real time that single-stepping one instruction takes on this machine.
+  /// The mean nanoseconds of real time that single-stepping one instruction takes on this machine.
   ///
   /// It is twice the program's processor time for a step, since the supervisor's is about equal.
   var stepCost: RawDuration { stepping.withLock { 2 * $0.time / max(1, $0.steps) } }
@@ -136,8 +140,8 @@ final class Watchdog: Sendable {
     turn.store((turn.load(ordering: .relaxed) >> 32 &+ 1) << 32 | Int(thread), ordering: .relaxed)
   }
 
-  /// Copies the virtual clock's counts of the program's activity and idle pauses to where the watchdog's thread can
-  /// read them.
+  /// Copies two counters to where the watchdog's thread can read them: how often the program has been idle, and how
+  /// often it has shown progress by waiting, writing output or reading the clock.
   func follow(_ clock: VirtualClock) {
     signsOfLife.store(clock.signsOfLife, ordering: .relaxed)
     idlePauses.store(clock.pauses.idle, ordering: .relaxed)

@@ -35,7 +35,7 @@ struct CopyEnd {
   /// Whether the file is a socket of datagrams or packets, for which copies are not simulated.
   var keepsMessageBounds: Bool { socket.map { !$0.socket.isStream } ?? copy.keepsMessageBounds }
 
-  /// Whether Linux supports this kind of file as the source or target of a call such as `sendfile` or `splice`.
+  /// Whether this end of a copy is a kind of file that Linux accepts in a call such as `sendfile` or `splice`.
   var isSuitable: Bool {
     file.isSeekable ? !status.isDirectory : isPipe || isSocket || status.isRegular
   }

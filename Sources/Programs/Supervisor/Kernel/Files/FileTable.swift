@@ -14,7 +14,8 @@ final class FileTable {
     fileprivate var number: Int?
     /// The file's virtual owner and times; nil until a call has changed the file.
     var attributes: FileAttributes?
-    /// The file's stream number in `Streams`, if it is the program's stdout, stderr or another captured output.
+    /// The number by which the supervisor identifies this file among the outputs that it captures, such as stdout and
+    /// stderr; nil for other files.
     var output: Int?
     /// The owners that `F_SETOWN` has set, by access mode, since the two ends of a pipe have one inode.
     var owners: [Int32: FileOwner] = [:]

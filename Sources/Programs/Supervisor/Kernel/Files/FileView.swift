@@ -108,7 +108,9 @@ extension FileView {
       }
   }
 
-  /// The target of the symbolic link at a path whose folders are no links; nil if it is no link.
+  /// The target of the symbolic link at the absolute path with these components; nil if it is not a link.
+  ///
+  /// The folders in the path must not be symbolic links.
   private func target(of parts: [Substring], in call: CallContext) -> String? {
     guard parts[0] == "proc" else {
       return open("/" + parts.dropLast().joined(separator: "/")).flatMap { folder in

@@ -9,15 +9,19 @@ final class FilesInFlight {
   /// A simulated file that was sent through a Unix socket, and how to recognize its real descriptor on arrival.
   struct Passenger {
     private enum Mark {
-      /// A socket, recognized by the inode of the real socket that stands in for it.
+      /// Recognizes a simulated socket, when its descriptor is passed to another process, by the inode of the real
+      /// socket that stands in for it.
       ///
       /// The epoll instance `watch` reports an event for as long as that real socket is open.
       case socket(Inode, watch: Descriptor)
-      /// Any other simulated file, recognized by a duplicate of the real descriptor that stands in for it.
+      /// Recognizes a passed simulated file that is neither a socket nor a directory by a duplicate of the real
+      /// descriptor that stands in for it.
       ///
       /// Such stand-ins share one inode, and no program can notice the duplicate.
       case copy(Descriptor)
-      /// A directory is recognized by its inode, since a duplicate would keep its `flock` if it is never received.
+      /// Recognizes a directory, when its descriptor is passed to another process, by its inode.
+      ///
+      /// A duplicate of the descriptor would keep the directory's `flock` held if it is never received.
       case directory(Inode)
     }
 
@@ -62,7 +66,10 @@ final class FilesInFlight {
   /// The files in flight, in the order in which they were sent; they stay open although their senders close them.
   var passengers: [Passenger] = []
 
-  /// Returns the simulated file for a descriptor that a process has received; nil if it is an ordinary real file.
+  /// Returns the simulated file for a descriptor that a process has received by `SCM_RIGHTS`; nil if it is an ordinary
+  /// real file.
+  ///
+  /// Unless `isPeeking`, the file then stops counting as in transit.
   func arrival(of placeholder: Descriptor, isPeeking: Bool) -> (any OpenFile)? {
     guard let index = passengers.firstIndex(where: { $0.has(placeholder: placeholder) }) else {
       return nil

@@ -88,7 +88,7 @@ struct AsyncCalls: ServerCallHandler {
 
   /// Carries out one request of `io_submit`; returns zero if the request is accepted, and otherwise an errno.
   ///
-  /// The result of an accepted request goes into its completion event.
+  /// The result of an accepted request goes into the completion event that `io_getevents` returns.
   private func begin(at pointer: Pointer<AsyncRequest>, in context: AsyncContext) -> Int32 {
     guard let request = thread.read(pointer) else { return EFAULT }
     guard let copy = try? process.copy(of: request.descriptor) else { return EBADF }

@@ -6,7 +6,7 @@ import OrreryPlatform
 /// Maintains the virtual owners and times of a real server's files: the calls that set them, and the effects of other
 /// calls.
 struct AttributeCalls: ServerCallHandler {
-  /// The folders in which installed packages keep files that belong to their own system users.
+  /// The folders in which installed packages keep files that belong to a service account instead of root.
   private static let ownedFolders: [String] = ["/var/", "/etc/", "/srv/", "/opt/"]
 
   let call: CallContext
@@ -43,9 +43,10 @@ struct AttributeCalls: ServerCallHandler {
     return known
   }
 
-  /// Returns the owner that `stat` shows for a file; `known` is its recorded virtual owner, if it has one.
+  /// Returns the owner that `stat` shows for a file; `known` is the simulated owner that is recorded for it, if any.
   ///
-  /// A file without one that was created during the run, as by the node's `setup` command, belongs to the caller.
+  /// Without one, the owner from its package or image applies. Otherwise the file belongs to the caller if it is on the
+  /// simulated disk, in the workspace or was created during the run, and else to root.
   func owner(of target: Location.File, known: FileAttributes.Owner?) -> FileAttributes.Owner {
     if let owner = known ?? packagedOwner(of: target) { return owner }
     // Git refuses a repository that belongs to another user.
@@ -96,7 +97,7 @@ struct AttributeCalls: ServerCallHandler {
   private func modify(_ target: Location.File?) { change(target) { $0.modified = now } }
 }
 
-/// The calls that set attributes; the real call runs first, and finds the errors.
+/// The calls that set a file's mode, owner or times; the real kernel executes each first, and so supplies its errors.
 extension AttributeCalls {
   private func decide(_ path: Location, changing part: String, as real: Treatment) -> Treatment {
     path.decide(
@@ -104,10 +105,10 @@ extension AttributeCalls {
       otherwise: { journaling(part, of: path) { real } })
   }
 
-  /// Returns the treatment from `treat`, and journals its change of the attribute `part` so that a power loss can undo
-  /// it.
+  /// Returns the decision on a call that `treat` makes, and journals the call's change of a file attribute so that a
+  /// simulated power loss can undo it.
   ///
-  /// Only files on the simulated disk are journaled.
+  /// `part` names the attribute, such as "mode". Only files on the simulated disk are journaled.
   private func journaling(_ part: String, of path: Location, by treat: () -> Treatment) -> Treatment
   {
     guard let status = path.file?.status, let (disk, file) = host.journaled(status) else {
@@ -118,8 +119,10 @@ extension AttributeCalls {
     return treat().onSuccess(change.finish)
   }
 
-  /// Returns the treatment from `treat`, journals its change of the attribute `part`, and sets the file's ctime on
-  /// success.
+  /// Returns the decision that `treat` makes on a call which changes a file attribute, extended to journal the change
+  /// and set the ctime.
+  ///
+  /// `part` names the attribute, such as "mode". The journal lets a simulated power loss undo the change.
   func changing(_ part: String, of path: Location, by treat: () -> Treatment) -> Treatment {
     journaling(part, of: path, by: treat).onSuccess { _ in change(path.file) }
   }
@@ -181,7 +184,8 @@ extension AttributeCalls {
   }
 }
 
-/// The effects that other calls have on files' owners and times, which apply if those calls succeed.
+/// The side effects of calls such as `write` and `rename` on files' simulated owners and times, which apply if the call
+/// succeeds.
 extension AttributeCalls {
   func noteWrite(through number: Int32) {
     guard let copy = try? process.copy(of: number), case let status = copy.status, status.isRegular,

@@ -77,7 +77,8 @@ struct BatchCalls: ServerCallHandler {
 
   /// Handles `sendmmsg` or `recvmmsg` on a real Unix socket.
   ///
-  /// The first message is decided like a single call, and the real kernel adds those that follow without control data.
+  /// The first message is handled like a single `sendmsg` or `recvmsg`. The real kernel may transfer further ones in
+  /// the same call, up to the first that has control data.
   private func forward(
     _ number: Int32, list: Pointer<BatchEntry>, count: Int, flags: Int, isSending: Bool
   ) -> Treatment {

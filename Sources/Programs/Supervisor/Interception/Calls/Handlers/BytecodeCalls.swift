@@ -3,7 +3,8 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// Gives Python a valid `.pyc` for each module, whatever `__pycache__` holds on the machine.
+/// Makes Python's imports deterministic by serving a valid `.pyc` for each module, whatever the real `__pycache__`
+/// holds.
 ///
 /// Compiling a module leaves Python's heap in another state than loading it does, and so do two valid files for one
 /// source. A run is therefore the same everywhere only if Python always loads, and always the same bytes. The
@@ -18,13 +19,13 @@ struct BytecodeCalls: ServerCallHandler {
   /// The parts of a path such as `app/__pycache__/shop.cpython-311.opt-1.pyc`.
   private struct Name {
     let source: String
-    /// The end of the file's name, from `.cpython` on.
+    /// The end of a `.pyc` file's name, such as `.cpython-311.opt-1.pyc`.
     let suffix: String
-    /// What follows the Python version in the name, such as `.opt-1.pyc`.
+    /// What follows the Python version in a `.pyc` file's name, such as `.opt-1.pyc`.
     let variant: Substring
 
     var isOfPytest: Bool { variant.hasPrefix("-pytest-") }
-    /// Whether the file is one that Python or pytest writes; other import hooks have variants of their own.
+    /// Whether this is the name of a `.pyc` that Python or pytest writes; other import hooks use other endings.
     var isKnown: Bool { isOfPytest || [".pyc", ".opt-1.pyc", ".opt-2.pyc"].contains(variant) }
 
     /// Parses the path of a `.pyc` in `__pycache__`; nil for any other path, and before Python 3.7.
@@ -44,10 +45,10 @@ struct BytecodeCalls: ServerCallHandler {
 
   let call: CallContext
 
-  /// Decides an `open` of a `.pyc` for reading, by giving the program freshly compiled bytecode; nil if the real file
+  /// Handles an `open` of a `.pyc` for reading by substituting bytecode that Orrery has compiled; nil if the real file
   /// will do.
   ///
-  /// `address` is that of the path in the program's memory.
+  /// `address` is where the path string lies in the program's memory.
   func open(_ path: Location, at address: Int, flags: Int32) -> Treatment? {
     guard let text = path.text else { return nil }
     if text.hasSuffix(".py"), let real = kernel.view.resolve(path.whole, follows: true, in: call) {
@@ -88,7 +89,10 @@ struct BytecodeCalls: ServerCallHandler {
     }
   }
 
-  /// Decides an `open` of a `.pyc` for which none is prepared, so that Python compiles as in a fresh checkout.
+  /// Fails the `open` of a `.pyc` left over from outside Orrery with `ENOENT`, so that Python compiles as in a fresh
+  /// checkout.
+  ///
+  /// It is for modules for which Orrery supplies no bytecode. The result is nil for any other file.
   private func withholding(_ path: Location) -> Treatment? {
     path.file.map(isLeftover) == true ? .failure(ENOENT) : nil
   }
@@ -100,7 +104,9 @@ struct BytecodeCalls: ServerCallHandler {
     return kernel.bytecode.hooks.hasLoader
   }
 
-  /// Whether a module was compiled when it was installed, so that no import compiles it outside Orrery either.
+  /// Whether a Python module was compiled when it was installed, so that no import compiles it outside Orrery either.
+  ///
+  /// `stamp` is the source's modification time and size, encoded as in the header of a `.pyc`.
   private func isPrecompiled(_ path: Location, from source: String, with stamp: [UInt8]) -> Bool {
     ImportHooks.isOfStandardLibrary(source)
       || ImportHooks.isOfPackage(source) && isValid(path, for: stamp)
@@ -116,7 +122,9 @@ struct BytecodeCalls: ServerCallHandler {
     return head[4] != 0 || Array(head[8...]) == stamp
   }
 
-  /// Whether a file may be left over from a run outside Orrery; what is in an image or in `/usr` came with its package.
+  /// Whether a Python cache file may be left over from a run outside Orrery.
+  ///
+  /// Files made in this run are not, nor are those that came with a package in a container image or in `/usr`.
   private func isLeftover(_ file: Location.File) -> Bool {
     guard let path = file.location.resolved else { return false }
     let isOfPackage: Bool =
@@ -131,8 +139,9 @@ struct BytecodeCalls: ServerCallHandler {
       && Location("\(folder())/\(name)", follows: false, in: call).file.map(isLeftover) == true
   }
 
-  /// Empties a folder of the node's overlay that has only hidden caches, so that removing it succeeds as the program
-  /// expects.
+  /// Empties a folder of the node's writable overlay if it holds only Python caches that directory listings hide.
+  ///
+  /// The program sees such a folder as empty, and so expects to be able to remove it.
   func clearIfOnlyHidden(_ path: Location) {
     guard let folder = path.layerPath, path.file?.status.isDirectory == true,
       case let names = FileTree.names(in: thread.real(folder)),

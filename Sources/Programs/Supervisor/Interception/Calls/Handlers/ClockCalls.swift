@@ -5,10 +5,12 @@ import OrreryPlatform
 
 /// Handles the calls that read a clock or sleep, on virtual time.
 struct ClockCalls: CallHandler {
-  /// How many consecutive sleeps of a process keep their exact length before the option `timer_slack` lengthens further
-  /// ones.
+  /// How many consecutive sleeps of a process keep their exact length when the user's option `timer_slack` lengthens
+  /// repeated sleeps.
   private static let exactSleeps: Int = 2
-  /// The longest that the option `timer_slack` makes a sleep, which bounds how late a sleeping thread notices anything.
+  /// The most nanoseconds to which the user's option `timer_slack` lengthens a repeated short sleep.
+  ///
+  /// It bounds how late a sleeping thread notices anything.
   private static let longestSlack: RawDuration = 1_000_000
 
   let call: CallContext
@@ -32,8 +34,8 @@ struct ClockCalls: CallHandler {
     return answer(Int(seconds), writing: seconds, to: time)
   }
 
-  /// Returns how long a sleep lasts: with the option `timer_slack`, a process that only sleeps oversleeps more each
-  /// time.
+  /// Returns the nanoseconds that a sleep of `span` lasts, which grow for a process that does nothing but sleep if the
+  /// user has set the option `timer_slack`.
   ///
   /// That saves calls, since Go's monitor thread sleeps for 20 µs fifty times whenever its program falls idle.
   private func stretched(_ span: RawDuration) -> RawDuration {

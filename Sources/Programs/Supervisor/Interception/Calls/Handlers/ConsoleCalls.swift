@@ -41,7 +41,8 @@ struct ConsoleCalls: CallHandler {
 
   /// Answers the read by which Python's debugger gets a command after its prompt; nil for any other read.
   ///
-  /// A daemon's stdin may be `/dev/null` under any descriptor.
+  /// Besides descriptor 0, any plain file or device qualifies, since a daemon's stdin may be `/dev/null` under another
+  /// number.
   func answerDebugger(_ access: FileAccess, of file: any OpenFile) -> Treatment? {
     guard case .buffer(let buffer) = access.transfer, buffer.length > 0, !file.isSocket,
       access.number == STDIN_FILENO || file is PlainFile, let host = kernel.host,

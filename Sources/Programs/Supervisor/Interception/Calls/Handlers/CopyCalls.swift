@@ -72,8 +72,8 @@ struct CopyCalls: ServerCallHandler {
     }
   }
 
-  /// Handles `copy_file_range`, which here works between any two file systems, so that the real machine's make no
-  /// difference.
+  /// Handles `copy_file_range`, and allows it between any two file systems, so that the result does not depend on the
+  /// real machine's mounts.
   func copyRange(
     from input: (number: Int32, offset: Pointer<Int>),
     to output: (number: Int32, offset: Pointer<Int>),

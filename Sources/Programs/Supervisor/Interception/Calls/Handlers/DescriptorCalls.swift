@@ -77,7 +77,8 @@ struct DescriptorCalls: CallHandler {
     return command == F_DUPFD || command == F_DUPFD_CLOEXEC ? duplicate(number) : .execute
   }
 
-  /// Creates a simulated file, by making the program call `eventfd2` for a real descriptor that stands for it.
+  /// Creates a simulated file such as a timerfd, by making the program call `eventfd2` for a real descriptor that
+  /// stands in for it.
   ///
   /// `eventfd2` takes the same flags as `timerfd_create` and `signalfd4`.
   func create(flags: Int, by make: @escaping (Placeholder) -> any SimulatedFile) -> Treatment {

@@ -22,10 +22,11 @@ struct DiskCalls: ServerCallHandler {
 
   func syncEverything() -> Treatment { sync { beginSync(of: .everything, on: host.disks) } }
 
-  /// Decides a call such as `fsync`: `begin` starts the simulated sync, and the thread then blocks until that
+  /// Handles a call such as `fsync`: `begin` starts the sync on the simulated disk, and the thread blocks until that
   /// completes.
   ///
-  /// If the program's clock is too far ahead of the simulation's, the call is postponed first.
+  /// A program's virtual clock can run ahead of the rest of the simulation. If it is too far ahead, the call first
+  /// waits for the simulation to catch up.
   func sync(by begin: () -> Treatment) -> Treatment {
     guard thread.call?.sync == nil else { return awaitSync() }
     return clock.maySend ? begin() : .postpone
@@ -52,7 +53,10 @@ struct DiskCalls: ServerCallHandler {
       otherwise: { resize(path, to: size) })
   }
 
-  /// Executes a call that sets the size of a real file, with some arguments replaced.
+  /// Lets the real kernel execute a call that sets a file's size, and journals the change if the file is on the
+  /// simulated disk.
+  ///
+  /// `arguments` has replacements for the call's arguments, by index.
   func resize(_ path: Location, to size: Int, arguments: [Int: Int] = [:]) -> Treatment {
     var change: DiskChange?
     if size >= 0, let copy = path.handle, copy.status.isRegular,
@@ -95,7 +99,8 @@ struct DiskCalls: ServerCallHandler {
     return .answer(result)
   }
 
-  /// The program's `RLIMIT_FSIZE`, which the real kernel does not apply to writes that the supervisor makes for it.
+  /// The calling process's `RLIMIT_FSIZE` in bytes, which the real kernel does not apply to writes that the supervisor
+  /// makes for it.
   var sizeLimit: Int {
     var limit: rlimit = rlimit(rlim_cur: .max, rlim_max: .max)
     withUnsafeMutablePointer(to: &limit) {

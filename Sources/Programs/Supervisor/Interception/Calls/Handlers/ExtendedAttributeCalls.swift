@@ -90,7 +90,9 @@ struct ExtendedAttributeCalls: ServerCallHandler {
     }
   }
 
-  /// Decides a call that sets or removes an extended attribute; `work` makes the change for its name, and returns an
+  /// Handles a call that sets or removes an extended attribute.
+  ///
+  /// For a file on the simulated disk, `work` gets the file and the attribute's name, makes the change, and returns an
   /// errno or zero.
   private func change(
     _ name: Pointer<UInt8>, of path: Location, by work: (DataFile, [UInt8]) -> Int32
@@ -115,7 +117,8 @@ struct ExtendedAttributeCalls: ServerCallHandler {
     }
   }
 
-  /// The file on the simulated disk that a location names; nil for any other, whose errors the real call then reports.
+  /// The file on the simulated disk that a path or descriptor names; nil for a missing file or one elsewhere, which is
+  /// left to the real kernel.
   private func target(at path: Location) -> Target? {
     if path.text == "" {
       guard path.isDescriptor, let handle = path.handle, handle.flags & Linux.pathOnly == 0 else {

@@ -9,7 +9,7 @@ struct FutexCalls: CallHandler {
     case wait = 0, wake = 1, requeue = 3, compareAndRequeue = 4, waitBitset = 9, wakeBitset = 10
     case wakeAndChange = 5, lock = 6, unlock = 7, tryLock = 8, lockOnClock = 13
 
-    /// `FUTEX_PRIVATE_FLAG`, `FUTEX_CLOCK_REALTIME`, and the bits below them.
+    /// `FUTEX_PRIVATE_FLAG`, `FUTEX_CLOCK_REALTIME`, and the mask of the bits that select the futex operation.
     static let (isPrivate, isOnWallClock, mask): (Int32, Int32, Int32) = (0x80, 0x100, 0x7f)
   }
 

@@ -13,7 +13,7 @@ struct InterfaceCalls: ServerCallHandler {
     case map = 0x8970
   }
 
-  /// The requests that change an interface, a route, a neighbour or a bridge.
+  /// The names, by number, of the `ioctl` requests that change a network interface, a route, an ARP entry or a bridge.
   static let changes: [Int32: String] = [
     0x890b: "SIOCADDRT", 0x890c: "SIOCDELRT", setFlags: "SIOCSIFFLAGS", 0x8916: "SIOCSIFADDR",
     0x8918: "SIOCSIFDSTADDR", 0x891a: "SIOCSIFBRDADDR", 0x891c: "SIOCSIFNETMASK",

@@ -14,8 +14,9 @@ struct LayerCalls: ServerCallHandler {
 
   let call: CallContext
 
-  /// Executes a call that creates, removes or renames outside the disk, and reports a failure that only the sandbox has
-  /// caused.
+  /// Lets the real kernel create, remove or rename a file outside the simulated disk.
+  ///
+  /// A failure that only Orrery's sandbox has caused is reported to the user as an unsimulated feature.
   func change(_ paths: Location...) -> Treatment {
     .rewrite { result in
       for path in paths { note(result, ofChanging: path) }
@@ -23,7 +24,10 @@ struct LayerCalls: ServerCallHandler {
     }
   }
 
-  /// Executes an `open` for reading with some arguments replaced, and tells the user if the sandbox hides the file.
+  /// Lets the real kernel open a file for reading, and tells the user if that fails because Orrery's sandbox hides or
+  /// denies the file.
+  ///
+  /// `arguments` has replacements for the call's arguments, by index.
   func read(_ path: Location, arguments: [Int: Int]) -> Treatment {
     let text: String = path.text ?? ""
     let isClosed: Bool =
@@ -38,8 +42,9 @@ struct LayerCalls: ServerCallHandler {
     }
   }
 
-  /// Examines the result of an `open` and returns it: reports a failure that the sandbox has caused, or notes data
-  /// written outside the disk.
+  /// Returns the result of an `open` unchanged, after noting what the user should learn from it.
+  ///
+  /// That is a failure which only Orrery's sandbox has caused, or data written outside the simulated disk.
   func noting(_ result: Int, ofOpening path: Location, flags: Int32) -> Int {
     if result == -Int(ENOENT), let text = path.text, host.layout.isInLayer(text),
       host.container == nil, host.sandbox.base.withholds(text)
@@ -53,8 +58,11 @@ struct LayerCalls: ServerCallHandler {
     return result
   }
 
-  /// Moves a file in a container's overlay to the overlay's simulated disk if it holds data, so that disk faults reach
-  /// it.
+  /// Puts a file in a container's writable overlay under the control of a simulated disk, so that injected disk faults
+  /// reach it.
+  ///
+  /// This applies only to a file that seems to hold the server's data, as judged by its path and by whether it is
+  /// synced.
   func adopt(_ location: Location, isSynced: Bool) {
     guard let layer = host.layerDisk, let path = location.layerPath,
       !host.layout.readOnly.contains(where: path.isPath), let old = location.file?.status
@@ -74,7 +82,8 @@ struct LayerCalls: ServerCallHandler {
     }
   }
 
-  /// Records that the node has written or synced a file outside its simulated disk, where disk faults may not reach it.
+  /// Records that the program has written or synced a file outside its simulated disk, where injected disk faults may
+  /// not reach the data.
   func noteData(at location: Location, isSynced: Bool) {
     guard host.strayData?.isSynced != true, let path = location.layerPath, let file = location.file,
       file.status.isRegular, file.status.st_nlink > 0, file.isMadeByRun
@@ -85,8 +94,9 @@ struct LayerCalls: ServerCallHandler {
     }
   }
 
-  /// Reports a failed change as unsimulated if it failed for lack of an overlay, or because another real user owns the
-  /// file or its folder.
+  /// Reports a failed change of a file as an unsimulated feature if only Orrery's sandbox has caused the failure.
+  ///
+  /// That is so if the folder has no writable overlay, or another user of the real machine owns the file or its folder.
   private func note(_ result: Int, ofChanging location: Location) {
     guard Self.denials.contains(result), let path = location.layerPath,
       let parent = location.folder,

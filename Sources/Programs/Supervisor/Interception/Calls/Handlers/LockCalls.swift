@@ -12,8 +12,9 @@ struct LockCalls: ServerCallHandler {
   struct Attempt {
     /// The thread's stack pointer, which distinguishes a retry of the call from a call in a signal handler.
     let stack: Int
-    /// The scheduler's count of events that may end a wait, as of this try; until that count grows, another try would
-    /// fail too.
+    /// The scheduler's count of events that may unblock a thread, at the time of this failed try of a lock or IPC call.
+    ///
+    /// Until that count grows, another try would fail too.
     let changes: Int
     let deadline: ProgramInstant?
   }
@@ -91,7 +92,8 @@ struct LockCalls: ServerCallHandler {
     }
   }
 
-  /// Executes a call that never waits, and may end the waits of others.
+  /// Lets the real kernel execute a non-blocking lock or IPC call, and makes the threads that are blocked in such calls
+  /// try again.
   func release() -> Treatment {
     noteRelease()
     return .execute

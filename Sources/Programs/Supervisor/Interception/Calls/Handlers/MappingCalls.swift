@@ -2,14 +2,16 @@
 import OrreryDisk
 import OrreryPlatform
 
-/// Tells the simulated disk which of its files can be changed through shared memory mappings, and handles `msync`.
+/// Handles `msync`, and tells the simulated disk which of its files a program can change through shared memory
+/// mappings, without a system call.
 struct MappingCalls: ServerCallHandler {
   /// A bound on valid addresses, lengths and offsets, below which sums of them cannot overflow.
   private static let limit: Int = 1 << 56
 
   let call: CallContext
 
-  /// Notes an `mmap` with `MAP_SHARED`, so that the disk watches the mapped range of its file for stores.
+  /// Notes an `mmap` with `MAP_SHARED`, so that the simulated disk detects writes through memory to the mapped range of
+  /// the file.
   func noteMapping(of number: Int32, from offset: Int, count: Int, protection: Int32, flags: Int32)
   {
     guard flags & MAP_ANONYMOUS == 0, let file = file(number) as? DiskFile,
@@ -20,7 +22,8 @@ struct MappingCalls: ServerCallHandler {
     if protection & PROT_WRITE != 0 { file.disk.watch(file.data, range: range, through: file.copy) }
   }
 
-  /// Handles `mprotect` with `PROT_WRITE`, after which the disk must watch the files mapped there for stores.
+  /// Handles `mprotect` with `PROT_WRITE`, after which the simulated disk must detect writes through memory to the
+  /// files mapped there.
   func allowStores(at address: Int, count: Int) -> Treatment {
     guard let addresses = Self.range(from: address, count: count) else { return .execute }
     for part in mappedParts(at: addresses) {
@@ -29,8 +32,8 @@ struct MappingCalls: ServerCallHandler {
     return .execute
   }
 
-  /// Notes an `mremap`, so that the disk watches for stores in all of the file that a writable shared mapping then
-  /// covers.
+  /// Notes an `mremap` of a writable shared mapping, so that the simulated disk detects writes through memory in its
+  /// whole new range.
   func noteResize(at address: Int, to count: Int) {
     guard host.disks.contains(where: { !$0.mapped.isEmpty }),
       let first = Self.range(from: address, count: 1),

@@ -60,10 +60,10 @@ struct NameCalls: ServerCallHandler {
     return path.file == nil && path.folder != nil && !disk.hasRoomForName()
   }
 
-  /// Decides a call that creates or removes a directory entry: it fails with `code` in `/proc` and `/sys`, and `real`
-  /// decides it elsewhere.
+  /// Handles a call that creates or removes a directory entry: it fails with the errno `code` in `/proc` and `/sys`,
+  /// and the closure `real` decides it elsewhere.
   ///
-  /// Only an attempt to create a cgroup is reported as unsimulated.
+  /// Of those failures, only an attempt to create a cgroup is reported to the user as an unsimulated feature.
   private func change(_ path: Location, failingInProc code: Int32, otherwise real: () -> Treatment)
     -> Treatment
   {
@@ -92,9 +92,11 @@ struct NameCalls: ServerCallHandler {
     }
   }
 
-  /// The treatment of a rename that a simulated disk journals; nil unless both paths are on one disk.
+  /// Lets the real kernel execute a rename, and journals it on the simulated disk; nil unless both paths are on one
+  /// such disk.
   ///
-  /// In a container's overlay it is enough that one of them holds data.
+  /// Within a container's writable overlay, of which only the data files are journaled, it is enough that one path is
+  /// such a file.
   private func journaledMove(_ source: Location, to target: Location, exchanges: Bool) -> Treatment?
   {
     let (from, to) = (source.diskEntry, target.diskEntry)

@@ -14,8 +14,9 @@ struct OpenCalls: CallHandler {
 
   let call: CallContext
 
-  /// Handles `open` for a Maelstrom node, which has no simulated disk; only named pipes and `/proc` are treated
-  /// specially.
+  /// Handles `open` for a Maelstrom node, a program that talks through stdin and stdout and has no simulated disk.
+  ///
+  /// Only named pipes and `/proc` are treated specially.
   func open(_ text: Pointer<UInt8>, in folder: Int32, flags: Int32) -> Treatment {
     guard let path = thread.string(at: text) else { return .execute }
     guard !path.hasPrefix("/proc/") else { return open(path, belowProcAt: text) }
@@ -95,7 +96,9 @@ struct OpenCalls: CallHandler {
     return open(existing, forWritingAt: path, flags: flags, arguments: arguments)
   }
 
-  /// Opens a file in a way that may create, truncate or write it; `arguments` replace those of the call.
+  /// Handles an `open` that may create, truncate or write a file; `existing` is the file's status, if it exists.
+  ///
+  /// `arguments` has replacements for the call's arguments, by index.
   private func open(
     _ existing: stat?, forWritingAt path: Location, flags: Int32, arguments: [Int: Int]
   ) -> Treatment {
@@ -143,9 +146,11 @@ struct OpenCalls: CallHandler {
     }
   }
 
-  /// Whether the named pipe at a path is the real machine's own, so that using it would reach programs outside the run.
+  /// Whether the named pipe at a path is the real machine's own, so that using it would reach programs outside the
+  /// simulation.
   ///
-  /// An overlay gives the node a pipe of its own. A read-only bind mount does not, and protects only stored data.
+  /// Through an overlay mount, a simulated node gets a separate pipe. Through a read-only bind mount it shares the real
+  /// one, since such a mount protects only stored data.
   private func isPipeOfMachine(_ path: Location) -> Bool {
     guard path.file?.isMadeByRun == false, let name = path.resolved,
       !call.host.layout.readOnly.contains(where: name.isPath), let handle = path.handle

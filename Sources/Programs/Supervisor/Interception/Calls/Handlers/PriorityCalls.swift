@@ -27,7 +27,8 @@ struct PriorityCalls: CallHandler {
     }
   }
 
-  /// Handles `sched_getattr`, putting the virtual niceness into the real call's result.
+  /// Handles `sched_getattr`: the real kernel executes it, and the niceness that it returns is replaced by the
+  /// simulated one.
   func readAttributes(of identifier: CallContext.Slot, into words: Pointer<Int32>) -> Treatment {
     let niceness: Int32 = Int32(target(identifier.value)?.traits.niceness ?? 0)
     return ProcessCalls(call).translate(identifier).onSuccess { _ in
@@ -85,7 +86,8 @@ struct PriorityCalls: CallHandler {
     credentials(of: process)?.users.real ?? getuid()
   }
 
-  /// The users and capabilities of a process; nil for a Maelstrom node, which has the real ones.
+  /// The simulated user IDs and capabilities of a process; nil if its program has no simulated machine, and so uses the
+  /// real ones.
   private func credentials(of process: TracedProcess) -> Credentials? {
     process.credentials ?? kernel.host?.credentials
   }

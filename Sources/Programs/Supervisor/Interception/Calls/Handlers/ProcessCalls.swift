@@ -15,8 +15,8 @@ struct ProcessCalls: CallHandler {
 
   func threadIdentifier() -> Treatment { .answer(Int(thread.virtualIdentifier)) }
 
-  /// Lets the real kernel execute a call, with the virtual process or thread ID in one argument replaced by the real
-  /// one.
+  /// Lets the real kernel execute a call, after replacing the virtual process or thread ID in the given argument by the
+  /// real ID.
   func translate(_ identifier: CallContext.Slot) -> Treatment {
     let real: pid_t = kernel.table.realIdentifier(of: identifier.value)
     return real == identifier.value ? .execute : .rewrite(arguments: [identifier.index: Int(real)])
@@ -52,7 +52,8 @@ struct ProcessCalls: CallHandler {
     return .rewrite(arguments: [identifier.index: Int(target.childIdentifier)])
   }
 
-  /// The real process ID behind a pidfd, which is negative once the process is reaped; nil for any other descriptor.
+  /// The real ID of the process that a pidfd refers to; negative once that process is reaped, and nil if the descriptor
+  /// is no pidfd.
   func identifier(behind number: Int32) -> pid_t? {
     ProcessFile("fdinfo/\(number)", of: thread.identifier).identifier(named: "Pid")
   }
@@ -113,7 +114,10 @@ struct ProcessCalls: CallHandler {
       && (options & Linux.allChildren != 0 || (child.exitSignal != SIGCHLD) == (options < 0))
   }
 
-  /// Waits for the child with a real ID, or else for any, and then lets the kernel reap it.
+  /// Blocks until the child with the real ID `wanted`, or any child if that is nil, has ended, and then lets the real
+  /// kernel reap it.
+  ///
+  /// `arguments` has replacements for the call's arguments, by index.
   private func wait(
     for wanted: pid_t?, with arguments: [Int: Int], options: Int32, usage: Pointer<ResourceUsage>,
     details: Pointer<SignalInfo> = .null
@@ -142,8 +146,8 @@ struct ProcessCalls: CallHandler {
     }
   }
 
-  /// Answers `wait4` or `waitid` for an orphan that process 1 has adopted, which the real kernel does not know as its
-  /// child.
+  /// Answers `wait4` or `waitid` for an ended orphan that the simulated process 1 has adopted, since in the real kernel
+  /// it is not the caller's child.
   private func reap(
     _ orphan: TracedProcess, options: Int32, usage: Pointer<ResourceUsage>,
     details: Pointer<SignalInfo>

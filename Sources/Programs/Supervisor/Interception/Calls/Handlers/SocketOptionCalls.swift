@@ -7,10 +7,11 @@ import OrreryTCP
 struct SocketOptionCalls: ServerCallHandler {
   let call: CallContext
 
-  /// Maps the numbers of socket options to those under which they are stored, for the forced buffer sizes and 64-bit
-  /// timeouts.
+  /// Maps the numbers of `SO_SNDBUFFORCE`, `SO_RCVBUFFORCE` and the two 64-bit timeout options to those of their
+  /// ordinary forms.
   private static let aliases: [Int32: Int32] = [32: 7, 33: 8, 66: 20, 67: 21]
-  /// `SIOCATMARK` and `SIOCOUTQNSD`.
+  /// The `ioctl` requests `SIOCATMARK`, which asks whether urgent data is next, and `SIOCOUTQNSD`, which counts unsent
+  /// bytes.
   private static let (isAtMark, countNotSent): (Int32, Int32) = (0x8905, 0x894b)
 
   private func has(level: Int32, _ socket: Socket) -> Bool {
@@ -74,8 +75,8 @@ struct SocketOptionCalls: ServerCallHandler {
     noteUse(of: socket, for: socket.connection?.outgoing.isEmpty == false ? .sending : .binding)
   }
 
-  /// Applies the checks and corrections of an option's value that the table of options cannot express; returns an errno
-  /// or zero.
+  /// Validates and normalizes the value that `setsockopt` gives an option with special rules, such as `SO_LINGER`;
+  /// returns an errno or zero.
   private func adjust(_ value: inout [UInt8], level: Int32, name: Int32, for socket: Socket)
     -> Int32
   {
@@ -127,7 +128,8 @@ struct SocketOptionCalls: ServerCallHandler {
     return answer(0, writingAll: bytes, to: value)
   }
 
-  /// The value of an option that follows from the state of the socket; nil for any other.
+  /// The value of a socket option that is computed from the socket's state, such as `SO_ERROR` or `TCP_INFO`; nil for
+  /// other options.
   private func state(of socket: Socket, level: Int32, name: Int32) -> [UInt8]? {
     let peer: Endpoint? = socket.peerName
     let word: Int32

@@ -3,7 +3,7 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// Handles sending and receiving on the simulated sockets of a real server.
+/// Handles the system calls that send and receive on simulated sockets.
 struct SocketTransfers: ServerCallHandler {
   private static let largestDatagram: (ipv4: Int, ipv6: Int) = (65_507, 65_527)
   private static let namePort: UInt16 = 53
@@ -122,8 +122,10 @@ struct SocketTransfers: ServerCallHandler {
     return thread.scatter(bytes, over: buffers, from: start)
   }
 
-  /// Writes what a receive returns besides data: the sender's address, which is empty for a stream, flags and control
-  /// messages.
+  /// Writes into the program's memory what a receive call returns besides data: flags, control messages and the
+  /// sender's address.
+  ///
+  /// The address is empty for a stream socket.
   private func name(
     _ sender: [UInt8], isCut: Bool = false, with messages: @autoclosure () -> [ControlMessage] = [],
     after transfer: Transfer

@@ -7,7 +7,8 @@ extension TerminalCalls {
   private enum Request: UInt32 {
     /// `TCGETS`, `TCSETS`, `TCSETSW` and `TCSETSF`.
     case getSettings = 0x5401, setSettings, setAfterDraining, setAfterFlushing
-    /// `TCGETS2`, `TCSETS2`, `TCSETSW2` and `TCSETSF2`, which take a `termios2` that ends with two speeds.
+    /// The `ioctl` requests `TCGETS2`, `TCSETS2`, `TCSETSW2` and `TCSETSF2`, whose `termios2` adds the input and output
+    /// baud rates to `termios`.
     case getLong = 0x802c_542a, setLong = 0x402c_542b, setLongAfterDraining, setLongAfterFlushing
     /// `TCSBRK`, `TCXONC`, `TCFLSH`, `TIOCEXCL` and `TIOCNXCL`.
     case drain = 0x5409, flow, flush, exclude, share
@@ -21,9 +22,10 @@ extension TerminalCalls {
     case getNumber = 0x8004_5430, setLock = 0x4004_5431, openSlave = 0x5441
   }
 
-  /// Handles `ioctl` on a pseudo-terminal; nil if the descriptor is none.
+  /// Handles `ioctl` on a simulated pseudo-terminal; nil if the descriptor is not one.
   ///
-  /// Requests for any file, such as `FIONBIO`, go to the real descriptor that stands for it.
+  /// Requests that apply to every kind of file, such as `FIONBIO`, go to the real descriptor that stands in for the
+  /// terminal.
   func control(_ number: Int32, request code: UInt32, value: Int) -> Treatment? {
     guard let file = simulated(TerminalFile.self, number) else { return nil }
     guard let request = Request(rawValue: code) else { return .execute }

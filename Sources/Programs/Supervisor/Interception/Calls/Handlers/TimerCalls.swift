@@ -3,7 +3,7 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// Handles alarms, interval timers, timerfd and POSIX timers; POSIX timers on a clock of processor time never fire.
+/// Handles alarms, interval timers, timerfd and POSIX timers; POSIX timers on a CPU-time clock never fire.
 struct TimerCalls: CallHandler {
   /// The arguments that `timerfd_settime` and `timer_settime` share.
   struct Change {

@@ -2,7 +2,7 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Handles the calls that read and change a real server's virtual user IDs, group IDs and capabilities.
+/// Handles the calls that read and change a process's simulated user IDs, group IDs and capabilities.
 struct UserCalls: ServerCallHandler {
   /// Whether a call is about user IDs or group IDs.
   enum Kind {
@@ -20,7 +20,8 @@ struct UserCalls: ServerCallHandler {
     let version: UInt32
     let process: pid_t
 
-    /// How many `CapabilityWords` go with this header: one in the first version of the interface, and two later.
+    /// How many `cap_user_data_t` structs go with this header in `capget` and `capset`: one in version 1, and two in
+    /// later versions.
     var count: Int { version == 0x1998_0330 ? 1 : 2 }
   }
 
@@ -157,8 +158,8 @@ struct UserCalls: ServerCallHandler {
     }
   }
 
-  /// Extends the treatment of `getsockopt` so that `SO_PEERCRED` returns the virtual process, user and group of a
-  /// socket's peer.
+  /// Extends the handling of a `getsockopt` call so that `SO_PEERCRED` returns the simulated process, user and group
+  /// IDs of the socket's peer.
   func disguisingPeer(after treatment: Treatment) -> Treatment {
     guard call[1] == SOL_SOCKET, call[2] == Self.peer else { return treatment }
     let (pointer, size): (Pointer<UInt32>, Pointer<Int32>) = (call[3], call[4])

@@ -199,7 +199,7 @@ extension CallTable {
       },
     ] + SystemCall.native("getcwd fchdir umask", unrestored: nil))
 
-  /// The row of a call that is trapped only because it may name something below `/proc` or `/sys`.
+  /// Describes a system call that is trapped only because it may name something in the simulated `/proc` or `/sys`.
   static func ofProc(
     _ name: String, taking arguments: [ArgumentFormat], by handler: @escaping SystemCall.Handler
   ) -> SystemCall {

@@ -126,8 +126,8 @@ extension CallTable {
         unrestored: nil, note: "The answer is that of the real file system.")
   }()
 
-  /// Returns the rows of `setxattr`, `removexattr`, `getxattr` and `listxattr` in one variant, whose prefix is empty,
-  /// `l` or `f`.
+  /// Describes the system calls `setxattr`, `removexattr`, `getxattr` and `listxattr` with one prefix to their names:
+  /// none, `l` or `f`.
   private static func extendedAttributes(
     prefix: String, first: ArgumentFormat, at path: @escaping @Sendable (CallContext) -> Location
   ) -> [SystemCall] {

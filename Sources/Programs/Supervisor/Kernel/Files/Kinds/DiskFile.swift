@@ -4,15 +4,15 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// An open regular file on a real server's simulated disk; every write to the disk passes through this class.
+/// An open regular file on a node's simulated disk; every write to that disk passes through this class.
 final class DiskFile: OpenFile, @unchecked Sendable {
   let data: DataFile
   let disk: NodeDisk
   let copy: Descriptor
-  /// Whether the file is on a volume that several nodes share.
+  /// Whether this object must accompany a descriptor that is passed to another process, as it must for a file on a
+  /// volume that several nodes share.
   ///
-  /// System call handlers recognize such a file only by its entry in the descriptor table, so that entry must travel
-  /// with a descriptor that is passed on.
+  /// System call handlers recognize such a file only by its entry in the descriptor table.
   let hasOwnState: Bool
   /// Whether the program has asked for `O_DIRECT`; the real file lacks that flag, since the supervisor's buffers are
   /// not aligned.

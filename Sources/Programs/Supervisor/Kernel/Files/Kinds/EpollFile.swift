@@ -4,8 +4,7 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryTCP
 
-/// An epoll instance of a real server: the supervisor watches the simulated sockets, and the real kernel all other
-/// files.
+/// An epoll instance in which the supervisor watches the simulated sockets, and the real kernel all other files.
 final class EpollFile: SimulatedFile, @unchecked Sendable {
   /// A simulated file that an epoll instance watches.
   ///
@@ -44,7 +43,8 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
   struct Interest: Sendable {
     let source: Source
     var event: EpollEvent
-    /// The socket's count of readiness changes when it was last reported, by which `EPOLLET` reports each change once.
+    /// How often the watched socket's readiness had changed when epoll last reported it, by which `EPOLLET` reports
+    /// each change once.
     var seen: Int?
     var isArmed: Bool = true
 

@@ -3,8 +3,8 @@ import Determinism
 import OrreryLinux
 import OrreryPlatform
 
-/// An output whose writes the supervisor captures: stdout, stderr, the assertion file, or an auxiliary command's
-/// output.
+/// An output whose writes the supervisor captures: stdout, stderr, the file to which the program reports its
+/// assertions, or the output of a command started beside the program.
 ///
 /// The bytes are copied straight from the program's memory.
 final class OutputFile: OpenFile {
@@ -13,7 +13,8 @@ final class OutputFile: OpenFile {
   private static let pipeCapacity: Int = 65_536
 
   private let copy: Descriptor
-  /// The number of this output among the program's `Streams`.
+  /// The number that identifies this output among those that the supervisor captures from the program, such as stdout
+  /// and stderr.
   private let stream: Int
   var isSeekable: Bool { false }
 
