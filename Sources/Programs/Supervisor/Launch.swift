@@ -38,7 +38,7 @@ package struct Launch: Sendable {
   typealias Confinement = (_ texts: [String], _ work: (UnsafePointer<orrery_sandbox>) -> pid_t) ->
     pid_t
 
-  /// Creates a launch.
+  /// Describes how to start a command in a working directory under resource limits, without starting it.
   package init(command: [String], directory: String, limits: ProgramLimits) {
     (self.command, self.directory, self.limits) = (command, directory, limits)
   }

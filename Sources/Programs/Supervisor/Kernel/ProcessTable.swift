@@ -16,7 +16,9 @@ final class ProcessTable {
 
   /// The real ID of the first process, which leads the real process group of the whole program.
   var group: pid_t
-  /// Whether the processes run under the seccomp filter; without it they stop at every call, as `HandOver` needs.
+  /// Whether the processes run under the seccomp filter that selects the system calls to intercept.
+  ///
+  /// Without it they stop at every call, which lets the supervisor detach and leave them to a debugger.
   let hasFilter: Bool
   private let hasProcessOne: Bool
   /// Every thread that has not ended, in the order of creation.

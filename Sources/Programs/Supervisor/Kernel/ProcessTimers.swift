@@ -9,7 +9,7 @@ import OrreryPlatform
 /// passed meanwhile are counted then.
 struct IntervalTimer {
   let clock: VirtualClock.Kind
-  /// The first expiry that has not been counted.
+  /// When the timer expires next, or first expired without that being counted yet; nil if it is disarmed.
   var deadline: ProgramInstant?
   var interval: Nanoseconds = .zero
 
@@ -50,8 +50,9 @@ struct ProcessTimers {
 
   /// When `alarm` or `setitimer` sends SIGALRM next, and the interval after that.
   private(set) var alarm: (deadline: ProgramInstant, interval: Nanoseconds)?
-  /// The timers `ITIMER_VIRTUAL` and `ITIMER_PROF`, by their signals; their deadlines count the processor time in
-  /// `spent.own`.
+  /// The timers `ITIMER_VIRTUAL` and `ITIMER_PROF`, keyed by the signals that they send.
+  ///
+  /// Their deadlines are in the processor time that this process has used while it had such timers.
   private var processorTimers: SortedMap<Int32, IntervalTimer> = SortedMap()
   /// The processor time that this process has used while it had processor timers, and the node's total at the last
   /// update.

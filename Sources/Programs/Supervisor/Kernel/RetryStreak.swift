@@ -14,14 +14,17 @@ struct RetryStreak {
   ]
   /// How many failures in a row cost no virtual time, so that a finite burst of failures is not slowed down.
   private static let freeFailures: Int64 = 500
-  /// By how much each further failure in a streak costs more virtual time than the last.
+  /// By how much each further failed call of a tight retry loop costs more virtual time than the one before.
   private static let growth: Nanoseconds = .microseconds(2)
   /// The longest time between two failures of one streak; a longer gap means that the program backs off by itself.
   private static let longestGap: Nanoseconds = .milliseconds(5)
   /// How many failures are taken off the count each time that a failing thread sleeps until its timeout.
   private static let failuresPerPause: Int64 = 20
-  /// The multiple of a failure's cost for which the node's detector of retry storms, `AttemptLog`, expects a thread to
-  /// be delayed.
+  /// The multiple of a failed call's cost in virtual time for which the supervisor is assumed to delay the failing
+  /// thread.
+  ///
+  /// For that long, the detector of retry storms (`AttemptLog`) accepts longer gaps between the attempts of one retry
+  /// loop.
   fileprivate static let slowdownFactor: Int64 = 3
 
   private var failures: Int64 = 0

@@ -56,9 +56,9 @@ struct SignalDelivery {
     return (sets[0] | sets[1]) & ~(mask ?? sets[2]) & ~ignored != 0
   }
 
-  /// Whether a signal is discarded because it goes to a process 1 that has no handler for it, as on Linux.
+  /// Whether a signal is discarded because it goes to a container's process 1 that has no handler for it, as on Linux.
   ///
-  /// A signal from the thread's own faulting instruction is never discarded, nor is one of `fatalToProcessOne`.
+  /// SIGKILL, SIGABRT and a signal from the thread's own faulting instruction are never discarded.
   func isDropped(_ info: SignalInfo, by thread: TracedThread) -> Bool {
     guard thread.process.isProcessOne,
       info.code <= 0 || ![SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP, SIGSYS].contains(info.signal)

@@ -82,7 +82,8 @@ final class SimulatedKernel {
   /// Whether the program was restored from a snapshot, and so shares its namespaces with other runs from that snapshot.
   var isRestored: Bool { table.processes.first?.isRestored == true }
 
-  /// Captures an auxiliary command's output from the reading end of a pipe, and returns the number of its stream.
+  /// Captures the output of an extra command, started as by `docker exec`, from the reading end of a pipe; returns the
+  /// number that identifies this output stream.
   func addCommand(writingTo output: Descriptor) -> Int {
     let stream: Int = streams.addCommand(writingTo: output)
     files.record(of: output.status.inode).output = stream

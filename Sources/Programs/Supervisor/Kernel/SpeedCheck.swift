@@ -7,20 +7,24 @@ import Determinism
 /// Computing takes no virtual time, so the second loop would grow to billions of iterations unless the clock readings
 /// around it took some.
 struct SpeedCheck {
-  /// The virtual time that a clock reading takes during the check: more than the microsecond that .NET waits for.
+  /// The extra virtual time that a clock reading takes during .NET's timing calibration: more than the microsecond that
+  /// .NET waits for.
   private static let readingCost: Nanoseconds = .microseconds(2)
-  /// How many `getcpu` calls in a row are taken for the first loop of .NET's speed check.
+  /// How many `getcpu` calls in a row are taken as evidence that .NET has begun its timing calibration.
   private static let leastCalls: Int = 16
-  /// How many readings of the clock are slowed down: one ends the check's first loop, and two enclose its second.
+  /// How many clock readings take extra virtual time during .NET's timing calibration.
+  ///
+  /// One ends the calibration's first loop, and two enclose its second.
   private static let slowReadings: Int = 3
 
   private var calls: Int = 0
   private var readingsLeft: Int = 0
 
-  /// Whether the speed check is under way, during which each reading of the clock must trap.
+  /// Whether .NET's timing calibration is under way, during which each clock reading must stop in the supervisor.
   var isActive: Bool { readingsLeft > 0 }
 
-  /// Counts a trapped system call, and returns the virtual time that it takes beyond its usual cost.
+  /// Counts an intercepted system call, and returns the extra virtual time that it takes so that .NET's timing
+  /// calibration can finish.
   mutating func noteCall(isGetCPU: Bool, isPolling: Bool) -> Nanoseconds {
     calls = isGetCPU ? calls + 1 : 0
     if calls >= Self.leastCalls { readingsLeft = Self.slowReadings }

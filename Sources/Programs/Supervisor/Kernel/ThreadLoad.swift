@@ -1,12 +1,11 @@
 #if os(Linux)
 import Determinism
 
-/// Counts a thread's system calls since it last rested (really waited), and works out the virtual time to charge for
-/// them.
+/// Counts a thread's system calls since it last really waited, and works out the virtual time to charge for them.
 ///
 /// Computing takes no virtual time, so the clock would stand still for a thread that never waits. Counts cannot tell
-/// such a thread from one with a long but finite job, so the costs start late and grow slowly unless there is a further
-/// sign. They add up to a debt, which the thread pays by being delayed.
+/// such a thread from one with a long but finite job, so the costs start late and grow slowly unless there is other
+/// evidence, such as constant polling of the clock. The costs add up, and the thread is delayed by their sum.
 struct ThreadLoad {
   /// The most virtual time that one call of a busy thread costs, on average.
   static let highestCost: Nanoseconds = .milliseconds(10)
@@ -34,52 +33,56 @@ struct ThreadLoad {
   /// The least virtual time that each poll of a busy-waiting thread costs, so that a second's wait takes 10,000 polls
   /// at most.
   private static let pollCost: Nanoseconds = .microseconds(100)
-  /// How many clock readings a thread can make before the `ComputeProbe` measures whether it computes between them.
+  /// How many clock readings a thread can make before the supervisor measures whether it does real work between them.
   private static let freeReadings: Int64 = 1_000
   /// How much more virtual time each further clock reading costs than the last, for a thread that computes between
   /// them.
   private static let readingCostGrowth: Nanoseconds = Nanoseconds(100)
   /// The most virtual time that one clock reading costs, which stands for the work on one record of a backlog.
   private static let highestReadingCost: Nanoseconds = .microseconds(300)
-  /// The surcharge for a thread that computes heavily between its clock readings, as a multiple of their cost.
+  /// The extra virtual time charged to a thread that computes heavily between its clock readings, as a multiple of what
+  /// those readings normally cost.
   private static let heavyFactor: Int64 = 5
-  /// How many system calls a thread can make without a read or write before the cap `highestCostWithData` is lifted.
+  /// How many system calls a thread can make without a read or write before it stops counting as moving data.
+  ///
+  /// From then on, the virtual time charged for each call may exceed the low cap for threads that move data.
   private static let mostCallsWithoutData: Int64 = 64
-  /// How many reads, writes and polls in a row a thread can make before its untrapped clock readings in the vDSO count
-  /// too.
+  /// How many reads, writes, yields and clock calls in a row a thread can make before the clock readings that the vDSO
+  /// answers also count towards the virtual time charged to it.
   private static let leastSteadyCalls: Int64 = 500
   /// How much a futex wait that is too short to reset the thread's counts of system calls subtracts from them.
   private static let callsForgivenPerWait: Int64 = 100
-  /// How much a short futex wait subtracts from the counts of polls, of clock readings and of calls without a read or
-  /// write.
+  /// How much a futex wait that is too short to show that the thread is idle subtracts from each of its counts of
+  /// polls, of clock readings and of calls without a read or write.
   private static let pollsForgivenPerWait: Int64 = 8
   /// The least accumulated cost for which a thread is delayed; a smaller one is not worth a switch of threads.
   private static let leastPayment: Nanoseconds = .microseconds(50)
 
-  /// Measures whether the thread computes between its readings of the clock.
+  /// The detector of whether the thread does real work between its clock readings, or only waits for the clock.
   var probe: ComputeProbe = ComputeProbe()
   var speedCheck: SpeedCheck = SpeedCheck()
-  /// Whether the thread's latest call reads or writes anything but a log.
+  /// Whether the thread's latest system call reads or writes data; writing log output does not count.
   var movesData: Bool = false
   /// Whether the thread has ever had a failed call that counts towards the detection of retry loops in `RetryStreak`.
   var hasFailed: Bool = false
   /// The descriptor of the last connection that the thread found broken.
   var brokenConnection: Int?
-  /// The virtual time charged to the thread since it last waited, or since the `Pacer` last tried to preempt its
-  /// goroutine.
+  /// The virtual time charged to the thread for being busy since it last waited, or since the supervisor last tried to
+  /// preempt its goroutine.
   ///
-  /// The `Pacer` uses it to decide when to try again.
+  /// It decides when the supervisor (its `Pacer`) tries again.
   var unseenTime: Nanoseconds = .zero
-  /// How often in a row the `Pacer` has single-stepped this Go thread to preempt it, without reaching a goroutine's
-  /// code.
+  /// How many times in a row the supervisor has single-stepped this Go thread to preempt it, without reaching a
+  /// goroutine's code.
   var vainSearches: Int = 0
   private var calls: Int64 = 0
   private var callsSinceSend: Int64 = 0
   private var callsSinceData: Int64 = 0
   private var polls: Int64 = 0
-  /// How often the thread has read the clock since it last read or wrote data.
+  /// How many times the thread has read the clock since it last read or wrote data.
   private var readings: Int64 = 0
-  /// The counts of calls and of clock readings in the thread's current unbroken series of reads, writes and polls.
+  /// How many system calls and clock readings the thread has made since its last call that was not a read, write, yield
+  /// or clock reading, or since it last really waited.
   ///
   /// A loop that consumes a backlog makes no other calls, unlike a runtime that is starting up.
   private var steady: (calls: Int64, readings: Int64) = (0, 0)
@@ -87,12 +90,14 @@ struct ThreadLoad {
   private var debt: Nanoseconds = .zero
   private var pauses: VirtualClock.Pauses = VirtualClock.Pauses()
 
-  /// Whether the clock readings that the vDSO answers without a trap are counted for this thread.
+  /// Whether the clock readings that the vDSO answers without a trap count towards the virtual time charged to this
+  /// thread.
   ///
-  /// If so, the vDSO's allowance of such readings is left to run out, instead of being renewed at each system call.
+  /// The vDSO answers only a limited number of readings before one traps. If this is true, that allowance is left to
+  /// run out, instead of being renewed at each system call.
   var countsFastReadings: Bool { isWithoutData || steady.calls > Self.leastSteadyCalls }
 
-  /// Whether every reading of the clock must trap, so that none is answered in the vDSO.
+  /// Whether each of the thread's clock readings must stop in the supervisor, instead of being answered in the vDSO.
   var trapsEachReading: Bool { probe.isActive || speedCheck.isActive }
 
   private var isWithoutData: Bool { callsSinceData > Self.mostCallsWithoutData }
@@ -136,8 +141,8 @@ struct ThreadLoad {
 
   mutating func owe(_ cost: Nanoseconds) { debt = debt + min(max(cost, .zero), Self.highestCost) }
 
-  /// Returns the virtual time by which the thread is to be delayed, and clears it; nil while it is below
-  /// `leastPayment`.
+  /// Returns the accumulated virtual time by which the busy thread is to be delayed, and clears it; nil while it is too
+  /// small to be worth a switch of threads.
   mutating func takeDebt() -> Nanoseconds? {
     assert(debt >= .zero, "a thread is never owed time")
     guard debt >= Self.leastPayment else { return nil }
@@ -150,11 +155,11 @@ struct ThreadLoad {
     waitStart = now
   }
 
-  /// Notes the end of a wait, and resets the thread's counts if it was a rest, which shows that the thread is not busy.
+  /// Notes the end of a wait, and resets the thread's counts of system calls if the wait shows that it is not busy.
   ///
-  /// A wait is no rest if other threads could run throughout: two threads that wake each other stay busy. Busy threads
-  /// also alternate at an interpreter's global lock, so a short futex wait lowers the counts only a little while
-  /// another thread is busy.
+  /// A wait does not show that if other threads could run throughout: two threads that wake each other stay busy. Busy
+  /// threads also alternate at an interpreter's global lock, so a short futex wait lowers the counts only a little
+  /// while another thread is busy.
   mutating func endWait(after later: VirtualClock.Pauses, at now: ProgramInstant, isAtFutex: Bool) {
     guard later.all != pauses.all else { return }
     let isRest: Bool = later.idle != pauses.idle || !isAtFutex || now - waitStart >= Self.leastRest

@@ -12,7 +12,7 @@ final class ThreadScheduler {
   private var hasChanged: Bool = false
   /// The threads that `wakeThreads` has found runnable, kept so that `nextThread` need not scan all threads again.
   private var runnable: [TracedThread] = []
-  /// How often `noteChange` has been called.
+  /// How many times the scheduler has been told that a descriptor may have become ready or that a process has ended.
   private(set) var changes: Int = 0
 
   /// Creates a scheduler.

@@ -44,16 +44,18 @@ final class VirtualClock {
   private static let mostEmptyPolls: Int = 20
   /// How long a busy-polling thread is put to sleep; longer saves more calls, but makes its timers later.
   static let dozingTime: Nanoseconds = .milliseconds(5)
-  /// How far a computing program may get ahead of the simulation's time before it has to let that catch up.
+  /// How far a computing program's clock may get ahead of the whole simulation's clock before the program has to wait
+  /// for it.
   ///
   /// A larger lead saves events of the simulation, but the program sees its input later by up to as much.
   private static let computingLead: Nanoseconds = .milliseconds(1)
   /// How far past the simulation's time a sleep may end for the clock to jump there at once, without a simulation
   /// event.
   private static let sleepingLead: Nanoseconds = .microseconds(200)
-  /// How far a program may be ahead of the simulation's time when it sends a message.
+  /// How far a program's clock may be ahead of the whole simulation's clock when the program sends a message.
   ///
-  /// That is less than any default latency, so no message arrives before its sender's clock says that it was sent.
+  /// That is less than any default network latency, so no message arrives before its sender's clock says that it was
+  /// sent.
   private static let sendingLead: Nanoseconds = .microseconds(50)
 
   /// The program's current time, which is never behind that of the simulation.
@@ -65,7 +67,7 @@ final class VirtualClock {
   /// The number is limited because a loop that waits for the clock must end even then.
   private var freePolls: Int = 0
   private let randomness: ProgramRandomness
-  /// The simulation's time when it last let the program run.
+  /// The time of the whole simulation when it last resumed this program, whose own clock may have run ahead since.
   private var world: ProgramInstant = .start
   private var wallOffset: Nanoseconds = .zero
   private var processorTime: Nanoseconds = .zero
@@ -75,7 +77,7 @@ final class VirtualClock {
   private(set) var signsOfLife: Int = 0
   /// How many polls in a row have found nothing, without waiting.
   private var emptyPolls: Int = 0
-  /// The descriptors that have been tried in the current series of polls that found nothing.
+  /// The descriptors that the program has tried since its polls began to find nothing ready.
   private var emptyFiles: Set<Int32> = []
 
   init(randomness: ProgramRandomness, epoch: RawInstant) {
@@ -129,10 +131,10 @@ final class VirtualClock {
     return cost / 2 + Nanoseconds(Int64(extra))
   }
 
-  /// Notes that no thread can run until a deadline, and jumps there if it is near; returns whether the clock has
-  /// jumped.
+  /// Notes that no thread can run until a deadline, and moves the clock straight there if it is near; returns whether
+  /// it did.
   ///
-  /// The jump spares the simulation an event.
+  /// That saves scheduling a wake-up in the simulation's event queue.
   func pause(until deadline: ProgramInstant, isComputing: Bool) -> Bool {
     pauses.all += 1
     signsOfLife += 1
@@ -149,10 +151,11 @@ final class VirtualClock {
   /// Notes that a poll, read or write has found something to do.
   func noteProgress() { emptyPolls = 0 }
 
-  /// Counts a poll that has found nothing, and returns how long it is to wait, or nil for no limit.
+  /// Counts a poll that has found nothing ready, and returns how long the polling thread is to wait, or nil for no
+  /// limit.
   ///
-  /// That is its own `timeout`, except that a busy poller is made to sleep for `dozingTime`. The first try of a
-  /// descriptor is never made to sleep: a program that tries each of its connections once is not busy.
+  /// That is the poll's own `timeout`, except that a thread which polls in a tight loop is made to sleep briefly. The
+  /// first try of a descriptor is never made to sleep: a program that tries each of its connections once is not busy.
   func noteEmptyPoll(timeout: Nanoseconds?, of file: Int32?) -> Nanoseconds? {
     if emptyPolls == 0 { emptyFiles.removeAll(keepingCapacity: true) }
     emptyPolls = timeout == .zero ? emptyPolls + 1 : 0

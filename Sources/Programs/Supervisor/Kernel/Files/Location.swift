@@ -13,7 +13,8 @@ final class Location {
 
     /// Whether Orrery or a program has created or changed the file in this run.
     ///
-    /// A system service's folder that is marked as the node's own (see `OwnerMark`) counts as such.
+    /// A system service's folder that Orrery presents as owned by the node's user (see `OwnerMark`) counts as made by
+    /// the run.
     var isMadeByRun: Bool {
       if !status.isRegular, let mark = OwnerMark(of: status) { return mark == .node }
       return status.st_nlink == 0 || location.isOfRun(status)
@@ -22,7 +23,8 @@ final class Location {
 
   /// The path as the program gave it; nil if its memory cannot be read, and empty if the call names only a descriptor.
   let text: String?
-  /// The descriptor of the directory in which a relative path begins, or of the file itself if the path is empty.
+  /// The descriptor, in the calling program, of the directory in which a relative path begins, or of the file itself if
+  /// the path is empty.
   let descriptor: Int32
   /// Whether a symbolic link at the end of the path is followed.
   let follows: Bool
@@ -45,7 +47,8 @@ final class Location {
   private(set) lazy var whole: String = call.kernel.view.whole(
     text ?? "", in: descriptor, for: call.thread)
 
-  /// The absolute path without links and dots; nil if a magic link leads to a pipe or a file without a name.
+  /// The absolute path without symbolic links, `.` and `..`; nil if a link such as `/proc/PID/fd/3` leads to a pipe or
+  /// a file without a name.
   private(set) lazy var resolved: String? = text.flatMap {
     $0.isEmpty ? whole : call.kernel.view.resolve(whole, follows: follows, in: call)
   }

@@ -132,9 +132,11 @@ struct MemoryMap {
       ? part.resident : 0
   }
 
-  /// The bytes of a mapping that are reported as shared with the parent; on arm64, Redis exits if a fork has none.
+  /// The bytes of a forked process's mapping that are reported as shared with its parent; on arm64, Redis exits if a
+  /// fork has none.
   ///
-  /// The real count would differ after a snapshot, which shares all pages.
+  /// The real count is not used, since it would differ in a process restored from a snapshot, which shares all its
+  /// pages.
   private func inherited(in part: Part) -> Int {
     isFork ? min(Self.anonymous(in: part), Self.grain) : 0
   }

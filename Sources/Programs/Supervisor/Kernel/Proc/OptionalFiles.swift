@@ -3,7 +3,8 @@
 ///
 /// A program that looks for one is not reported as using a feature that Orrery does not simulate.
 enum OptionalFiles {
-  /// The optional names in each folder, separated by spaces, with `N` for any number.
+  /// The entries that a real machine may lack in each folder of `/proc` and `/sys`, separated by spaces, with `N` for
+  /// any number.
   private static let names: [String: String] = [
     "/proc": "bc config.gz device-tree efi iSeries pressure sysinfo version_signature vz xen",
     "/proc/N": "attr ctty",

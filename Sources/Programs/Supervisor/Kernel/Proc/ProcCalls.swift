@@ -43,7 +43,9 @@ struct ProcCalls: ServerCallHandler {
     return ProcWalk(whole, from: tree.root, follows: path.follows)
   }
 
-  /// The entry of `/proc` or `/sys` at a path without symbolic links; nil if there is none.
+  /// The simulated file, folder or link at a path in `/proc` or `/sys`; nil if there is none.
+  ///
+  /// A symbolic link at the end of the path is not followed.
   func entry(at path: String) -> ProcEntry? {
     if case .found(let resolved) = ProcWalk(path, from: tree.root, follows: false).end {
       resolved.entry

@@ -29,7 +29,8 @@ final class ProcMount {
   private let root: Descriptor?
   private let prefix: String
   private var made: [String] = []
-  /// Which of `self` and `thread-self` point to the folder of one particular process at the moment.
+  /// Which of the links `/proc/self` and `/proc/thread-self` have been pointed at one process's folder for a system
+  /// call, and must be reset after it.
   private var turnedLinks: [String] = ProcMount.ownLinks
   private var limit: Int = ProcMount.mostEntries
   /// How much of the program's processor time has been attributed to its threads so far.

@@ -15,7 +15,8 @@ final class BytecodeStore {
   private static let script: UInt64 = checksum(
     of: Array(String(cString: orrery_compiler_script()).utf8))
 
-  /// What the program has loaded that changes how modules are compiled.
+  /// The detector of Python import hooks in the program, which change how modules are compiled and so rule out prepared
+  /// bytecode.
   var hooks: ImportHooks = ImportHooks()
   /// The folders from which the program has imported packages, in which a compiler finds pytest and its dependencies.
   private var packageFolders: [String] = []
@@ -37,9 +38,9 @@ final class BytecodeStore {
 
   /// Returns the `.pyc` of a Python source, without timestamps; it is empty if the source has an error.
   ///
-  /// Its ninth byte is 1 if the compiler has warned. `suffix` is the end of the `.pyc` file's name, from `.cpython`
-  /// on. The result is nil if no compiler works, or if the calling process is not a `python` that existed before the
-  /// run.
+  /// The result's ninth byte is 1 if the compiler has warned. `suffix` is the end of the `.pyc` file's name, from
+  /// `.cpython` on. The result is nil if no compiler works, or if the calling process is not a `python` that existed
+  /// before the run.
   func bytecode(of source: [UInt8], at path: String, suffix: String, in call: CallContext)
     -> [UInt8]?
   {

@@ -9,17 +9,18 @@ import OrreryPlatform
 extension Host {
   private typealias Entry = (head: [String], real: String, status: stat)
 
-  /// The real folders to archive: the writable overlay, the working directory, the disk's other folders and the output.
+  /// The real folders that are archived to cache a node's files: its writable overlay, its working directory, the other
+  /// folders of its simulated disk, and its `/orrery/out`.
   ///
   /// The list is empty if the overlay cannot be created.
   private var trees: [String] {
     (try? files.ownLayer()).map { [$0.files, disk.root, files.volumes, annex + "/out"] } ?? []
   }
 
-  /// The files, folders and links to archive, each with its header record, its real path and its status.
+  /// The node's files, folders and links to archive, each with its header record, its real path and its `stat`.
   ///
-  /// A header has the index in `trees`, the mode, the size, the `OwnerMark`, the overlay's opaque flag, the path, and
-  /// the target of a link.
+  /// A header has the index of the archived top folder that contains the file, its mode, its size, the marker of its
+  /// apparent owner (`OwnerMark`), the overlay's opaque flag, its path, and the target of a link.
   private var archivedEntries: [Entry] {
     var all: [Entry] = []
     for (tree, root) in trees.enumerated() {

@@ -8,7 +8,8 @@ import OrreryPlatform
 /// No system call shows which loader asks for a `.pyc`. So this searches the sources that a node's programs load, and
 /// errs towards finding a hook, which only costs the time to compile.
 struct ImportHooks {
-  /// Whether a loader may compile modules in its own way, and yet use the `.pyc` names of Python.
+  /// Whether the node's Python code seems to define an import loader that compiles modules in its own way, yet uses the
+  /// standard `.pyc` file names.
   private(set) var hasLoader: Bool = false
   /// Whether a plugin of pytest wants to hear of passed assertions, for which pytest compiles tests differently.
   private(set) var hasAssertionHook: Bool = false

@@ -31,7 +31,7 @@ final class RecordFile {
     file.put(Self.magic, at: 0)
   }
 
-  /// Adds a record, and returns false if it exceeds the limit or cannot be written.
+  /// Appends a record, and returns false if the file would exceed its size limit or cannot be written.
   func append(_ bytes: [UInt8]) -> Bool {
     let header: [UInt64] = [UInt64(bytes.count), Self.checksum(of: bytes, at: offset)]
     return put(header.withUnsafeBytes { Array($0) }) && put(bytes)

@@ -1,6 +1,6 @@
-/// A cache entry with the digest (the hash of all events) with which a seed has failed twice in a row.
+/// A cache entry that remembers the hash of all events of a run that has failed identically twice in a row.
 ///
-/// A later run with that digest is a repetition too, so it needs no rerun to show that it replays.
+/// A later run of that seed with the same hash needs no rerun to show that its failure is reproducible.
 package struct RepeatedFailure {
   private let key: String
 

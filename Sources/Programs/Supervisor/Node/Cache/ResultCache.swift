@@ -12,7 +12,7 @@ final class ResultCache: Sendable {
   let folder: String
   /// The most bytes that the cache's files may take together.
   let limit: Int
-  /// How many more bytes this process may add before it measures the whole folder again.
+  /// How many more bytes this process may write to the cache before it measures the cache's total size on disk again.
   private let credit: Atomic<Int> = Atomic(0)
 
   private init?() {

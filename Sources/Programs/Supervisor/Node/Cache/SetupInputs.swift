@@ -6,9 +6,9 @@ import OrreryPlatform
 
 /// The paths that a node's setup command has looked at, each with a fingerprint of its state before the command began.
 ///
-/// The fingerprints come from a witness: a second node like the command's, whose program is started but never runs. So
-/// checking them later takes no rule about mounts, layers and images, and what the command has made itself is simply
-/// missing.
+/// The fingerprints come from a witness: an identical second node, whose program is started but never runs. So checking
+/// them later needs no knowledge of mounts, overlays and images, and the files that the command has made itself are
+/// simply missing.
 final class SetupInputs {
   /// How the command has used a path; an input is recorded as this character followed by the path.
   private enum Use: Character {
@@ -79,7 +79,8 @@ final class SetupInputs {
     fingerprints.append(fingerprint(of: input))
   }
 
-  /// Whether each of some recorded inputs still has its recorded fingerprint on the witness node.
+  /// Whether the paths that a setup command once looked at still have their recorded fingerprints, on a node where the
+  /// command has not run.
   func confirms(_ paths: [String], _ fingerprints: [String]) -> Bool {
     paths.elementsEqual(fingerprints) { fingerprint(of: $0) == $1 }
   }

@@ -4,10 +4,12 @@ import OrreryImages
 import OrreryLinux
 import OrreryPlatform
 
-/// Keeps the result of one node's setup command in the `ResultCache`, with the inputs on which it depends.
+/// Stores the result of a node's setup command, such as `initdb`, in the on-disk cache, with the inputs on which it
+/// depends.
 ///
-/// The entry's records are the node's initial state (its origin), the paths and the fingerprints of the inputs, the
-/// lists of the report, and the files. The report has the command's checksum, refused calls, assertions and log.
+/// The cache entry holds, in order: the node's state before the command, the paths and the fingerprints of the files
+/// that the command looked at, its report, and the node's resulting files. The report is four lists: the command's
+/// checksum, its refused system calls, its assertions and its log.
 final class SetupStore {
   private static let reportLength: Int = 4
   /// The properties of the real machine, other than its files, that affect a node: the user ID and the resource limits.
@@ -19,7 +21,7 @@ final class SetupStore {
   private var inputs: SetupInputs?
   private var kernel: SimulatedKernel?
 
-  /// Finds the cache entry for a setup command; nil if there is no cache.
+  /// Finds the cache entry for the result of a node's setup command, such as `initdb`; nil if there is no cache.
   init?(for recipe: SetupResult.Recipe) {
     // A setup sees only the names of the other nodes.
     var plan: HostPlan = recipe.plan
@@ -33,9 +35,10 @@ final class SetupStore {
     (self.recipe, self.entry) = (recipe, entry)
   }
 
-  /// Returns a node with the cached files, and the command's report; nil if there is no valid entry.
+  /// Returns a node with the files that its setup command left in an earlier run, and that command's report; nil if the
+  /// cache has no valid entry.
   ///
-  /// It waits if another process is making them.
+  /// If another process is running the same command for the cache, this waits for its result.
   func load(waiting: () -> Void) -> (host: Host, report: [[String]])? {
     let version: FileIdentity? = entry.version
     if let found = read() { return found }
@@ -75,7 +78,8 @@ final class SetupStore {
     (host.inputs, kernel) = (inputs, host.program?.kernel)
   }
 
-  /// Keeps the result of a command that has succeeded, unless an input has changed meanwhile.
+  /// Caches a node's files and the report of its successful setup command, unless a file that the command looked at has
+  /// changed meanwhile.
   func save(_ host: Host, report: [[String]]) {
     precondition(report.count == Self.reportLength)
     // Such a program may have had mounts of its own, in which its paths meant something else.

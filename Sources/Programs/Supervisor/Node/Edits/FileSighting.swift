@@ -1,17 +1,20 @@
 import OrreryLinux
 
-/// What a run has found at a path of the user's machine; it is a record in the log that `WorkspaceEdits` reads.
+/// What a run has found at a path of the user's machine, as one record in the log from which edits to the user's files
+/// are detected.
 struct FileSighting: Hashable {
-  /// The environment variable with the path of that log, which is set only during a campaign.
+  /// The environment variable with the path of the log in which runs record the user's files that they use.
+  ///
+  /// It is set only while Orrery watches those files for edits.
   static let logVariable: String = "ORRERY_SIGHTINGS_FILE"
 
   let path: String
-  /// The `S_IFMT` bits of what is there; zero if nothing is.
+  /// The type of the file that the run found at the path, as its `S_IFMT` bits; zero if nothing was there.
   let kind: Int
-  /// The text of the file's `FileVersion` if the run reads the file; empty if it only looks the path up.
+  /// The file's inode number, size and ctime as text, if the run reads the file; empty if it only looks the path up.
   let version: String
 
-  /// The fields with spaces between them, and a zero byte at the end.
+  /// The bytes that represent this observation in the log: `KIND VERSION PATH`, and a terminating zero byte.
   var record: [UInt8] {
     Array("\(kind) \(version) ".utf8)
       + FileName.bytes(of: path).map(UInt8.init(truncatingIfNeeded:))
@@ -19,7 +22,8 @@ struct FileSighting: Hashable {
 }
 
 extension FileSighting {
-  /// Parses a record without its zero byte.
+  /// Parses a log record of the form `KIND VERSION PATH`, given without its terminating zero byte; nil if it is
+  /// malformed.
   init?(record: ArraySlice<UInt8>) {
     let fields: [String] = record.split(
       separator: UInt8(ascii: " "), maxSplits: 2, omittingEmptySubsequences: false

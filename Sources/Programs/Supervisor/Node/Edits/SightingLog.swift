@@ -3,11 +3,14 @@ import OrreryLinux
 import OrreryPlatform
 import Synchronization
 
-/// Logs which files of the workspace and of the scenario's folder one node looks up or reads, for `WorkspaceEdits`.
+/// Logs which files of the user's project folder and of the scenario's folder one node looks up or reads, so that edits
+/// made during the runs can be detected.
 ///
-/// All processes of a campaign append to one file. The run cannot notice that.
+/// All of Orrery's worker processes append to one file, which `WorkspaceEdits` reads. The simulated programs cannot
+/// notice that.
 final class SightingLog {
-  /// The sightings that this process has appended, for each log.
+  /// The observations of files that this process has already logged, by the log file's path, so that each is written
+  /// once.
   private static let logged: Mutex<[String: Set<FileSighting>]> = Mutex([:])
   /// The system calls other than `open` whose result depends on a file's contents.
   private static let readingCalls: Set<String> = [
@@ -17,10 +20,10 @@ final class SightingLog {
   private let log: String
   /// The real folder that the node sees as `/scenario`.
   private let folder: String
-  /// The node's paths of the entries that listings have shown to it.
+  /// The paths, as the node sees them, of the user's files that have appeared in its directory listings.
   private var listed: Set<String> = []
 
-  /// Creates the log of a node; nil unless a campaign watches for edits.
+  /// Creates the logger of the user's files that one node uses; nil unless Orrery is watching those files for edits.
   init?(scenarioFolder: String) {
     guard let path = UserEnvironment.value(of: FileSighting.logVariable) else { return nil }
     (log, folder) = (path, MachineLinks.resolved(MachinePath.absolute(scenarioFolder)))
@@ -40,7 +43,7 @@ final class SightingLog {
     for entry in entries { listed.insert("\(path)/\(FileName.text(of: entry.name))") }
   }
 
-  /// Logs the executable of a node's newly started program, which no system call of that program names.
+  /// Logs that a node has read the executable of its newly started program, which no system call of that program names.
   func noteProgram(of host: Host) {
     guard let call = host.firstCall,
       let path = FileTree.link(at: "/proc/\(call.thread.identifier)/exe")
@@ -48,7 +51,7 @@ final class SightingLog {
     add(path, isRead: true, on: host)
   }
 
-  /// Logs an absolute path of the node, and the symbolic links through which it leads.
+  /// Logs that the node has looked up or read an absolute path, and that it has read each symbolic link on the way.
   private func note(_ path: String, follows: Bool, isRead: Bool, in call: CallContext) {
     let view: FileView = call.kernel.view
     let end: String? =
@@ -76,7 +79,8 @@ final class SightingLog {
     return "/" + names.joined(separator: "/")
   }
 
-  /// The machine's path for a node's resolved path; nil unless the node sees a watched file of the machine there.
+  /// Translates a node's resolved path into the real machine's; nil unless it shows a file of the scenario's folder or
+  /// of the user's project folder that the node has not replaced.
   private func realPath(of path: String, on host: Host) -> String? {
     if path.isPath(within: NodePaths.scenario), !host.layout.yielded.contains(NodePaths.scenario) {
       return folder + path.dropFirst(NodePaths.scenario.count)

@@ -1,11 +1,11 @@
 import OrreryLinux
 import OrreryPlatform
 
-/// Finds out whether the user has changed a file on which the runs of a campaign depend.
+/// Finds out whether the user has changed a file on which a batch of runs depends, while the batch is under way.
 ///
 /// Each node logs what it finds at the paths that it uses. There is an edit if a file that a run has read is another
-/// version by now or is newer than the campaign, or if two runs found different things under one name. So a file that
-/// runs only list or `stat` can change freely, as a redirected log or an editor's swap file does.
+/// version by now or is newer than the batch's start, or if two runs found different things under one name. So a file
+/// that runs only list or `stat` can change freely, as a redirected log or an editor's swap file does.
 package final class WorkspaceEdits {
   /// A change to one file.
   package struct Edit {
@@ -20,20 +20,22 @@ package final class WorkspaceEdits {
   private let began: Date = Date()
   /// The seconds by which the clock of the workspace's file system is ahead, as that of a file server may be.
   private let clockLead: TimeInterval
-  /// The beginning of a record whose end has not been read yet.
+  /// The bytes of an incomplete last record in the log of the files that runs use, kept until the rest has been read.
   private var unparsed: [UInt8] = []
-  /// What the first run to use each path found there, as `FileSighting.kind`.
+  /// The file type (`S_IFMT` bits) that the first run to use each path found there; zero if nothing was there.
   private var kinds: [String: Int] = [:]
-  /// The files that runs have read, in the order of the log.
+  /// The user's files that runs have read, each with the version that was read, in the order in which they were logged.
   private var readFiles: [FileSighting] = []
   private var knownReads: Set<FileSighting> = []
-  /// The edit that `check` has found; nil if it has found none.
+  /// The first detected change to a file on which the runs depend; nil if none has been detected.
   package private(set) var found: Edit?
   private var hasEnded: Bool = false
 
-  /// Makes all runs log their files from now on, in this process and in those that it starts.
+  /// Starts to watch for edits: from now on, all runs in this process and in those that it starts log which of the
+  /// user's files they use.
   ///
-  /// `recentFile` is the path of a file beside the watched ones, whose time shows whether their clock is ahead.
+  /// `recentFile` is the path of a file beside the watched ones, whose ctime shows whether their file system's clock is
+  /// ahead.
   package init(besides recentFile: String) throws(ProgramFailure) {
     folders = try WorkingDirectories()
     let path: String = folders.directory(of: "edits") + "/sightings"
@@ -44,7 +46,8 @@ package final class WorkspaceEdits {
     setenv(FileSighting.logVariable, path, 1)
   }
 
-  /// Looks for an edit, and returns whether there has been one; if not, no run that has ended so far has seen any.
+  /// Returns whether the user has changed a file on which the runs depend; if not, no run that has ended so far has
+  /// seen a change.
   package func check() -> Bool {
     if found == nil, !hasEnded {
       found = newSightings().lazy.compactMap(add).first ?? readFiles.lazy.compactMap(change).first
@@ -52,7 +55,7 @@ package final class WorkspaceEdits {
     return found != nil
   }
 
-  /// Stops the logging and the search for edits.
+  /// Stops watching for edits, so that later runs do not log which of the user's files they use.
   package func end() {
     hasEnded = true
     unsetenv(FileSighting.logVariable)
@@ -65,7 +68,8 @@ package final class WorkspaceEdits {
     return records.compactMap(FileSighting.init(record:))
   }
 
-  /// Takes in a sighting, and returns the edit that it shows, if any.
+  /// Records what a run has found at a path, and returns an edit if an earlier run found another type of file there, or
+  /// if only one of them found anything.
   private func add(_ sighting: FileSighting) -> Edit? {
     if !sighting.version.isEmpty, knownReads.insert(sighting).inserted {
       readFiles.append(sighting)
@@ -79,7 +83,7 @@ package final class WorkspaceEdits {
       path: sighting.path, kind: old == 0 ? .created : sighting.kind == 0 ? .removed : .changed)
   }
 
-  /// Returns the edit of a file that a run has read, if there is one.
+  /// Returns how a file has been changed or removed since a run read it or since the watch began; nil if it has not.
   private func change(of file: FileSighting) -> Edit? {
     guard let now = FileVersion(at: file.path) else { return Edit(path: file.path, kind: .removed) }
     let age: TimeInterval = now.time - clockLead - began.timeIntervalSince1970

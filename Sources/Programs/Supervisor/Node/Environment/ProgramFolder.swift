@@ -13,7 +13,7 @@ final class ProgramFolder: @unchecked Sendable {
   }
 
   let path: String
-  /// The real folders that hold the programs to which the entries lead.
+  /// The real folders of the programs that nodes reach through the links and scripts in `/orrery/bin`.
   private(set) var sources: Set<String> = []
   /// The entries of the machine's `/tmp` into which the programs on the user's `PATH` lead, if they are symbolic links.
   private(set) var temporaryEntries: Set<String> = []
@@ -45,8 +45,8 @@ final class ProgramFolder: @unchecked Sendable {
   /// The shell script that starts a program by its real path, given all its paths on `PATH`; nil if a symbolic link
   /// will do.
   ///
-  /// A version manager's shim takes its own folder off `PATH` and looks the name up again, which leads back here. So a
-  /// process that has been through one script gets the next program of that name.
+  /// A version manager's shim takes its own folder off `PATH` and looks the name up again, which finds this script
+  /// again. So a process that has already been through one shim gets the next program of that name.
   private static func starter(named name: String, for paths: [String]) -> String? {
     guard MachinePath.isProgram(paths[0]) else { return nil }
     let scripts: [String] = Array(paths.prefix(while: isShellScript))

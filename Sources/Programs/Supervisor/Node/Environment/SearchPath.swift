@@ -14,18 +14,20 @@ enum SearchPath {
 
   private static let resolvedStandard: [String?] = standardFolders.map(resolved)
 
-  /// The canonical name of a standard folder, such as `/usr/bin` for `/bin` where that is a link; any other folder is
-  /// unchanged.
+  /// Returns the canonical name of a system folder of programs, such as `/usr/bin` for `/bin` where that is a link; any
+  /// other folder is unchanged.
   static func spelling(ofFolder folder: String) -> String {
     resolved(folder).flatMap(resolvedStandard.firstIndex).map { standardFolders[$0] } ?? folder
   }
 
-  /// The path of a program, with a standard folder in it replaced by that folder's canonical name.
+  /// Returns a program's path with a system folder such as `/bin` replaced by its canonical name, such as `/usr/bin`
+  /// where `/bin` links there.
   static func spelling(ofProgram path: String) -> String {
     path.lastIndex(of: "/").map { spelling(ofFolder: String(path[..<$0])) + path[$0...] } ?? path
   }
 
-  /// The programs that the user's `PATH` resolves differently from the standard folders, each with its paths in order.
+  /// The programs for which the user's `PATH` finds another file than the system folders (`/usr/bin` and so on) do,
+  /// each with all its paths in `PATH` order.
   static func programsElsewhere() -> [(name: String, paths: [String])] {
     let written: [Substring] = UserEnvironment.value(of: "PATH")?.split(separator: ":") ?? []
     // A node has another working directory, and a `/run` of its own.

@@ -30,13 +30,17 @@ package enum ServerEnvironment {
     "GOMEMLIMIT", "GOTRACEBACK", "RUST_BACKTRACE", "RUST_LOG", "LANG", "TZ",
   ]
 
-  /// The variables that differ from one shell to the next, or describe something that a node has of its own.
+  /// The environment variables that differ from one shell to the next, or that describe the user's account or machine
+  /// and so do not apply on a node.
   private static let local: [String] = [
     "_", "PWD", "OLDPWD", "SHLVL", "USER", "LOGNAME", "TMPDIR", "TMP", "TEMP", "XDG_RUNTIME_DIR",
     "SSLKEYLOGFILE",
   ]
 
-  /// The names of all of the user's variables that mean the same on a node.
+  /// The names of the user's environment variables that can be passed on to a node, sorted.
+  ///
+  /// That excludes Orrery's and Antithesis's own, and those such as `PWD` and `TMPDIR` that describe the user's shell
+  /// or machine.
   package static let portableNames: [String] = user.map(\.variableName).filter {
     !local.contains($0) && !$0.hasPrefix("ORRERY_") && !$0.hasPrefix("ANTITHESIS_")
   }.sorted()
@@ -58,9 +62,10 @@ package enum ServerEnvironment {
     ["PATH=\(SearchPath.text)"] + inherited(named: names)
   }
 
-  /// The inherited variables in a form that reveals no secrets, for a capsule (a file that replays a run elsewhere).
+  /// The inherited environment variables in a form that reveals no secrets, for a file that replays a run elsewhere.
   ///
-  /// A value that is not listed in `harmless` may be a secret: it gets 16 bits of a checksum, and a likely secret none.
+  /// Only variables that are known to be harmless, such as `PATH`, keep their values. Any other value is replaced by 16
+  /// bits of its checksum, or by `(set)` if the name suggests a secret.
   package static func record(inheriting names: [String]?) -> [(name: String, text: String)] {
     inherited(named: names).map { entry in
       let name: String = entry.variableName

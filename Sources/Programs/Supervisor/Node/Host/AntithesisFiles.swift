@@ -19,13 +19,15 @@ package struct AntithesisFiles: Sendable {
 
   package private(set) var executables: [Executable] = []
   package private(set) var hasNativeLibrary: Bool = false
-  /// A file in the output folder with assertions that the supervisor has not intercepted.
+  /// The name of a `.jsonl` file in the node's `/orrery/out` that holds Antithesis assertions which the supervisor has
+  /// not intercepted; nil if there is none.
   package fileprivate(set) var unreadOutput: String?
 }
 
 extension AntithesisFiles {
-  /// Finds the Antithesis files that a container will begin with, in its image and its mounts, whose sources must be
-  /// absolute.
+  /// Finds the test templates and SDK files for the Antithesis testing platform in a container's image and mounts.
+  ///
+  /// The sources of the mounts must be absolute paths.
   package init(of image: ContainerImage?, mounting placements: [NodeLayout.Placement]) {
     self.init()
     #if os(Linux)
@@ -55,7 +57,9 @@ extension AntithesisFiles {
 }
 
 extension ServerHost {
-  /// The node's Antithesis files as they are now, including what a setup or an entrypoint has written.
+  /// The test templates and SDK files for the Antithesis testing platform that the node has now.
+  ///
+  /// They include what a setup command or an entrypoint has written.
   var antithesisFiles: AntithesisFiles {
     var found: AntithesisFiles = AntithesisFiles()
     #if os(Linux)

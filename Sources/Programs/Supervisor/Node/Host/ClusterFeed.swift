@@ -1,14 +1,15 @@
 import Synchronization
 
-/// Lets another thread see how far runs of real servers have come.
+/// Passes the progress of simulated runs of real servers to another thread, which displays it.
 ///
-/// A run describes itself only when that thread has asked, so it reads no clock, and nothing in it changes.
+/// A run describes its progress only when that thread has asked, so it reads no real clock and its course is not
+/// affected.
 package final class ClusterFeed: Sendable {
   /// How far a run has come, for the progress line.
   package struct Status: Equatable, Sendable {
     /// The virtual time that the programs' clocks show.
     package let time: RawInstant
-    /// The virtual time in words, and what the nodes wait for.
+    /// The text for the progress line: the run's virtual time, and what its nodes wait for.
     package let text: String
 
     package init(time: RawInstant, text: String) { (self.time, self.text) = (time, text) }
@@ -19,18 +20,21 @@ package final class ClusterFeed: Sendable {
 
   package init() {}
 
-  /// Posts the status that `describe` returns, but only if `take` has asked for one; call it whenever a node has run.
+  /// Publishes the run's progress as `describe` returns it, but only if the observing thread has asked for an update.
+  ///
+  /// Call it whenever a node has run.
   package func offer(_ describe: () -> Status) {
     guard board.withLock({ $0.isAsked }) else { return }
     post(describe())
   }
 
-  /// Leaves a status for `take`, such as one that a worker has sent.
+  /// Publishes a run's progress for the observing thread, such as a status that a worker process has sent.
   package func post(_ status: Status) { board.withLock { $0 = (false, status) } }
 
-  /// Returns the status that was posted since the last call, if any, and asks for the next.
+  /// Returns the run's progress if it has published any since the last call, and asks it for the next update.
   ///
-  /// A program's thread that computes for long may keep the run from posting, so it is named after the last status.
+  /// A program's thread that computes for long may keep the run from publishing. The result is then the last status,
+  /// with that thread's description appended.
   package func take() -> Status? {
     let news: Status? = board.withLock { board in
       board.isAsked = true
@@ -43,6 +47,6 @@ package final class ClusterFeed: Sendable {
     return Status(time: last?.time ?? 0, text: "\(start)\(thread.description) is busy")
   }
 
-  /// Runs `work` while every run that reports to this feed is blocked at its next `offer`.
+  /// Runs `work` while every simulated run that reports its progress here is blocked at its next attempt to do so.
   package func holdingRuns(during work: () -> Void) { board.withLock { _ in work() } }
 }

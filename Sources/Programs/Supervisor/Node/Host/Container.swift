@@ -8,8 +8,8 @@ import OrreryPlatform
 ///
 /// A role is the scenario's configuration for a group of like nodes.
 struct Container {
-  /// The folders that Orrery normally provides, but leaves to the container if its image or its mounts have files
-  /// there.
+  /// The folders `/node`, `/scenario` and `/orrery`, which Orrery provides unless the container's image or mounts have
+  /// files there.
   private static let yielding: [String] = [NodePaths.directory, NodePaths.scenario, "/orrery"]
 
   let image: ContainerImage
@@ -100,8 +100,8 @@ struct Container {
       + (image.settings.environment ?? [])
   }
 
-  /// Looks a program up on the container's `PATH`, in the image or among the files to be copied in; returns the word
-  /// itself if that fails.
+  /// Looks the program name `word` up on the container's `PATH`, in the image or among the files to be copied in;
+  /// returns the name unchanged if that fails.
   func path(ofProgram word: String, given environment: [String], copyingFrom folder: String)
     -> String
   {

@@ -9,14 +9,15 @@ package struct DiskActivity: Hashable, Sendable {
   package var signature: UInt64?
   /// How many files have unsynced changes.
   ///
-  /// That leaves out files whose removal is durable, and stores through mappings that no scan has found yet.
+  /// That leaves out files whose removal is durable, and writes through `mmap` that the supervisor has not detected
+  /// yet.
   package var dirtyFiles: Int = 0
-  /// Whether a recent unsynced write crosses a page.
+  /// Whether an unsynced write crosses a page boundary, among each file's last four changes of the past virtual second.
   package var crossesPage: Bool = false
   package var hasUncommittedName: Bool = false
   /// Whether a power loss could tear a write: an unsynced overwrite spans sectors, and no append is unsynced.
   package var canTear: Bool = false
-  /// Whether a system call has met a full disk or a failing sync since the node's previous report.
+  /// Whether a system call has met a full disk or a failing sync since the node's disk activity was last collected.
   package var hasFailedCall: Bool = false
 
   package init() {}
@@ -24,9 +25,10 @@ package struct DiskActivity: Hashable, Sendable {
 
 #if os(Linux)
 extension DiskActivity {
-  /// Collects and resets what has happened on a node's disks since it last ran.
+  /// Collects and resets what has happened on a node's disks since the node last ran.
   ///
-  /// The first disk is the node's own, to which the others have already reported.
+  /// `disks` must begin with the node's own disk, which also records the last operation and the failed calls of the
+  /// others.
   init(takingFrom disks: [NodeDisk], ofNode node: Int) {
     let disk: NodeDisk = disks[0]
     let files: [DataFile] = disks.flatMap(\.exposedFiles).filter { $0.user ?? node == node }

@@ -18,9 +18,13 @@ package struct Holdings: Sendable {
 
   /// The process's virtual ID, as its own `getpid` returns it.
   package let process: Int32
-  /// How many things of each `Kind` the process holds, indexed by the kind's raw value.
+  /// How many resources of each category (sockets, descriptors, threads, children) the process holds, indexed by the
+  /// raw value of `Kind`.
   package fileprivate(set) var counts: [Int] = Array(repeating: 0, count: Kind.allCases.count)
-  /// The remote ends of the process's sockets, each once for each `Kind`; the end of a client has port zero.
+  /// The remote addresses of the process's sockets, each listed once per category of socket (outgoing, accepted and so
+  /// on).
+  ///
+  /// A client that has connected to the process is listed with port zero.
   package fileprivate(set) var peers: [(kind: Kind, end: Endpoint)] = []
 
   package var socketCount: Int { counts[..<Kind.descriptors.rawValue].reduce(0, +) }

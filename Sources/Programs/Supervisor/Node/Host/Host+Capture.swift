@@ -11,7 +11,8 @@ extension Host {
 
   var secrets: Secrets { plan.secrets }
 
-  /// Connects the node's network stack and disk to the run's capture; call it whenever either is replaced.
+  /// Connects the node's network stack and disk to the recorder of the run's traffic and writes; call it whenever
+  /// either is replaced.
   func attachCapture() {
     capture?.secrets = plan.secrets
     capture?.volumes.paths.formUnion(volumes.map(\.path))

@@ -7,26 +7,29 @@ import OrreryTCP
 
 /// The state of a rolling deployment on a node, during which an old instance of its program runs beside the new one.
 struct Instances {
-  /// How many deployments came before the host's current `program`.
+  /// How many times a rolling deployment has replaced the node's program with a new instance.
   var number: Int = 0
   var old: SupervisedProgram?
-  /// When the old instance has to run next, even without input.
+  /// When the program that a rolling deployment replaces has to run next, even without input; nil if only input can
+  /// wake it.
   var oldWake: RawInstant?
-  /// When the two instances next retry the file locks for which they wait.
+  /// When the old and the new program of a rolling deployment next retry the file locks for which they wait.
   var nextLockPoll: RawInstant = 0
   var arePaused: Bool = false
 }
 
 extension Host {
-  /// How often two instances retry their file locks, since neither's simulated kernel hears when the other releases
-  /// one.
+  /// The nanoseconds between retries of blocked file locks while an old and a new instance of a program share a node.
+  ///
+  /// They must poll, since neither's simulated kernel hears when the other releases a lock.
   private static let lockPollInterval: RawDuration = 20_000_000
 
   var hostname: String {
     layout.hostname ?? NameZone.hostname(ofNode: name, instance: instances.number)
   }
 
-  /// When either instance of the node's program has to run next, even without input; `max` for never.
+  /// When the node's program, or its old instance during a rolling deployment, has to run next even without input;
+  /// `max` for never.
   var processWake: RawInstant {
     guard !instances.arePaused else { return .max }
     let own: RawInstant = program == nil ? .max : programWake ?? .max

@@ -7,7 +7,7 @@ import OrreryTCP
 extension Host: NetworkFaultTarget {
   /// The prefix that comments out a line of `/etc/hosts` while a DNS fault makes its name fail.
   private static let hidingMark: [UInt8] = Array("#dns-failure ".utf8)
-  /// The delay before a program wakes for a segment that comes through a forwarded loopback port.
+  /// The delay in nanoseconds before a program wakes for a TCP segment that comes through a forwarded loopback port.
   ///
   /// It lets the program see a reply together with the FIN behind it.
   private static let wakeUpTime: RawDuration = 5_000

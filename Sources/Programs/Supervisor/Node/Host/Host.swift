@@ -33,7 +33,8 @@ final class Host: ServerHost {
   let nodeIndex: Int
   let plan: HostPlan
   let instruments: Instruments
-  /// The forked run that has restored this node from a snapshot, if any.
+  /// The run, made in a fork of a snapshot's process, that has restored this node from the snapshot; nil if it was not
+  /// restored.
   weak var branch: Branch?
   var program: SupervisedProgram?
   /// When the program has to run next even without input; zero if it has input now, and nil if only input can wake it.
@@ -53,7 +54,7 @@ final class Host: ServerHost {
   var ownKeyLogs: [String] = []
   /// Records which files the node's setup command looks at, for the cache of its result; nil at other times.
   var inputs: SetupInputs?
-  /// Logs which of the user's files the node uses; nil unless a campaign watches for edits.
+  /// Logs which of the user's files the node uses; nil unless Orrery is watching those files for edits during the runs.
   let sightings: SightingLog?
   var capture: RunCapture? { didSet { attachCapture() } }
 

@@ -24,7 +24,7 @@ struct MountedTree {
     }
   }
 
-  /// A resolved path of the node, and the real file or folder that each layer has there.
+  /// A node's path with its links resolved, and the real file or folder that each layer of its overlay has there.
   private typealias Entry = (path: String, reals: [String])
 
   private func resolve(_ path: String) -> Entry? {

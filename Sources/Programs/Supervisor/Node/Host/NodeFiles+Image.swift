@@ -8,7 +8,10 @@ extension NodeFiles {
   /// The names that are not copied into a container, since they change from one command to the next and may be large.
   static let leftOut: [String] = [".orrery", ".git"] + BytecodeCalls.leftovers
 
-  /// Fills volumes from the image and bind mounts from a folder; an inner mount covers an outer one.
+  /// Fills a container's volumes from its image, and its bind mounts from their sources; returns whether that
+  /// succeeded.
+  ///
+  /// Relative sources begin in `folder`. An inner mount covers an outer one.
   func mount(in container: Container, from folder: String) -> Bool {
     var sources: [String: String?] = [:]
     for path in container.volumes {
@@ -37,8 +40,9 @@ extension NodeFiles {
         || prepare(container.directory + "/") != nil)
   }
 
-  /// Creates the folders above a path on the disk, and returns its real path; nil if a link is in the way, which could
-  /// lead anywhere.
+  /// Creates the parent folders of a node's path on its simulated disk, and returns the path's real location.
+  ///
+  /// The result is nil if a symbolic link is in the way, since that could lead anywhere.
   private func prepare(_ path: String) -> String? {
     let isSafe: Bool = FileTree.ancestors(of: path).allSatisfy {
       FileTree.makeFolder(volumes + $0) && FileTree.status(of: volumes + $0)?.isDirectory == true

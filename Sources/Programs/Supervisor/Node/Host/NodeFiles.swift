@@ -6,7 +6,9 @@ import OrreryPlatform
 /// A node's files outside its working directory: the other folders of its simulated disk, and its writable overlay.
 final class NodeFiles {
   let layout: NodeLayout
-  /// The real directory that holds the simulated disk's folders, other than the working directory, by their node paths.
+  /// The real directory that holds the folders of the node's simulated disk, other than its working directory.
+  ///
+  /// A folder that the node sees as `/data` is `data` in this directory.
   let volumes: String
   private let base: LayerBase
   private let user: uid_t
@@ -66,8 +68,10 @@ final class NodeFiles {
     try layer.mount(withFolders: Sandbox.mountPoints + lasting, in: layout)
   }
 
-  /// Copies the files that the layout asks for from the scenario's folder to the node; `directory` is its real working
-  /// directory.
+  /// Copies the files that the scenario configures for the node from the scenario's `folder`; returns whether that
+  /// succeeded.
+  ///
+  /// `directory` is the real path of the node's working directory.
   func place(from folder: String, beside directory: String) -> Bool {
     if let container { return mount(in: container, from: folder) }
     return layout.placements.allSatisfy { placement in
@@ -88,7 +92,9 @@ final class NodeFiles {
     FileTree.copy(source, to: target, without: BytecodeCalls.leftovers)
   }
 
-  /// Copies the disk folders and the overlay of another node with the same layout; returns whether that succeeded.
+  /// Copies another node's writable overlay and the folders of its simulated disk; returns whether that succeeded.
+  ///
+  /// Both nodes must have the same folders and mounts.
   func copy(_ other: NodeFiles) -> Bool {
     layout.disk.allSatisfy { FileTree.copy(other.volumes + $0, to: volumes + $0) }
       && other.layer.map { (try? ownLayer())?.copy($0) ?? false } ?? true

@@ -7,7 +7,9 @@ final class OriginalFiles {
   /// The least size at which equal contents are taken for a copy; smaller files may be equal by chance.
   private static let leastCopy: Int = 16
 
-  /// The paths on the node that were filled at its start, each with its real source; an image has the empty path.
+  /// The node's paths that were given files at its start, each with the real path that they came from.
+  ///
+  /// A container image is listed under the empty path.
   private let sources: [(path: String, real: String)]
   /// The real paths of the user's files, by size.
   private lazy var bySize: [Int: [String]] = sources.reduce(into: [:]) { index, source in
@@ -18,7 +20,8 @@ final class OriginalFiles {
     self.sources = sources.map { ($0.path, MachineLinks.resolved(MachinePath.absolute($0.real))) }
   }
 
-  /// Whether the file at a path of the node, whose real path is `real`, is still as the node was given it at its start.
+  /// Whether the file that a node sees at `path`, and that the real machine has at `real`, is unchanged since the
+  /// node's start.
   func isUnchanged(_ path: String, at real: String) -> Bool {
     guard let status = FileTree.status(of: real) else { return false }
     return sources.contains { source in

@@ -13,9 +13,11 @@ package struct ProgramSurvey: Sendable {
   package var isBusy: Bool = false
   /// Whether the program waits on futexes that no timer, child or input can wake.
   package var isStuck: Bool = false
-  /// Whether the first thread of every process waits without a timeout.
+  /// Whether no process's main thread is in a wait that has a timeout.
   package var waitsForEver: Bool = true
-  /// The nanoseconds until the latest timeout; the housekeeping threads of runtimes, in futexes, do not count.
+  /// The nanoseconds until the furthest timeout of any waiting thread.
+  ///
+  /// Futex waits count only in main threads, since other threads may be a runtime's housekeeping.
   package var longestWait: RawDuration = 0
   /// How many bytes the program has written to its log and its assertions.
   package var output: Int = 0
@@ -28,14 +30,15 @@ package struct ProgramSurvey: Sendable {
 /// A selection among the processes of a node.
 package enum ProcessScope: Hashable, Sendable {
   case all
-  /// The processes of one command that runs beside the node's program, by its number, or for nil those of the program.
+  /// The processes of the extra command with this number, started as by `docker exec`; for nil, those of the node's own
+  /// program.
   case tree(command: Int?)
 
   fileprivate func covers(command: Int?) -> Bool { self == .all || self == .tree(command: command) }
 }
 
 extension ServerHost {
-  /// What the threads of the node's program wait for now; taking the survey does not affect the run.
+  /// What the threads of all the node's processes wait for now; reading this does not affect the run.
   package var survey: ProgramSurvey { survey(of: .all) }
 
   package func survey(of scope: ProcessScope) -> ProgramSurvey {

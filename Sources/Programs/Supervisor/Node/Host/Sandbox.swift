@@ -14,7 +14,8 @@ final class Sandbox {
 
   /// The folders of a node's root that Orrery prepares and mounts read-only.
   private static let prepared: [String] = ["/dev", "/orrery"]
-  /// The folders of a node's root that are covered by a mount at each start.
+  /// The top-level folders of a node's file system on which Orrery mounts something whenever it starts the node's
+  /// program.
   static let mountPoints: [String] =
     prepared + ["/proc", "/sys", "/tmp", "/run", NodePaths.directory, NodePaths.scenario]
 
@@ -84,9 +85,10 @@ final class Sandbox {
     }
   }
 
-  /// The mounts that expose the entries of the machine's temporary folders which a command names or links lead into.
+  /// The read-only mounts that show a node those entries of the real machine's temporary folders that a command needs.
   ///
-  /// `texts` are the command's arguments and environment.
+  /// Those are the entries that `texts` (the command's arguments and environment) name, and those into which symbolic
+  /// links lead.
   private func temporaryMounts(for texts: [String]) -> [Mount] {
     // An environment has at least 4 KiB, and splitting it by characters would be a tenth of a short run.
     let (slash, separators): (UInt8, [UInt8]) = (UInt8(ascii: "/"), Array(":= ".utf8))
@@ -133,8 +135,9 @@ final class Sandbox {
     return mounts + above + [(NodeLayer.workspace, path, orrery_writable)]
   }
 
-  /// Orrery's own mounts for a container; if the image has an `/orrery` too, only the subfolders of Orrery's are
-  /// mounted.
+  /// The mounts that Orrery adds to a container, such as `/dev`, `/proc` and its own folder `/orrery`.
+  ///
+  /// If the container has an `/orrery` of its own, only the subfolders of Orrery's are mounted.
   private func containerMounts(for layout: NodeLayout) -> [Mount] {
     let common: [Mount] = shared.filter {
       Self.coveredInImages.contains(where: $0.target.isPath) && $0.target != SearchPath.ownFolder

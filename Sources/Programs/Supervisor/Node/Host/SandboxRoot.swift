@@ -11,7 +11,10 @@ final class SandboxRoot: @unchecked Sendable {
   let path: String
   private let directories: WorkingDirectories
 
-  /// Returns the cached or newly made root that has empty folders at `mountPoints`, besides the usual ones.
+  /// Returns the read-only folders that Orrery prepares for a node's root directory, with extra empty folders at
+  /// `mountPoints`.
+  ///
+  /// They are made once for each list of mount points, and then reused.
   static func with(mountPoints: [String]) throws(ProgramFailure) -> SandboxRoot {
     try known.value(for: mountPoints) {
       Result { () throws(ProgramFailure) in try SandboxRoot(mountPoints: mountPoints) }

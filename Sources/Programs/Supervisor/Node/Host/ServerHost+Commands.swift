@@ -6,7 +6,7 @@ import OrreryTCP
 /// An event of a command that runs beside a node's program, as under `docker exec`: a line of output, or its end.
 package enum CommandEvent: Sendable {
   case wrote(String)
-  /// The command's first process has ended; those that it has started may go on.
+  /// The command's first process has ended, in the given way; the processes that it has started may go on.
   case ended(ProgramFailure)
 }
 
@@ -31,7 +31,9 @@ extension ServerHost {
     throw .notStarted(call: "setns", code: ESRCH)
   }
 
-  /// Queues a line for the stdin of a command that was started with `replies` set, so that it answers on stdout.
+  /// Queues a line for the stdin of an extra command on the node, given the number that `execute` returned.
+  ///
+  /// The command must have been started with `replies` set; it answers on stdout.
   package func feed(_ line: String, toCommand number: Int) {
     #if os(Linux)
     guard let host = self as? Host else { return }

@@ -11,7 +11,7 @@ package struct ProcessSummary: Sendable {
   package let isMain: Bool
   /// The process's arguments with spaces between them, or the title that it has put in their place.
   package let commandLine: String
-  /// The time since the process began, or since input last ended one of its waits.
+  /// The virtual nanoseconds since the process began, or since input last ended one of its waits.
   package let idleTime: RawDuration
   /// Whether the process computes, sleeps, syncs a file or waits on one connection, as opposed to waiting for new work.
   package let isOccupied: Bool
@@ -128,7 +128,8 @@ extension ProcessSummary {
 extension TracedThread {
   /// Whether the thread is at work or in the middle of a request, as opposed to waiting for new work.
   ///
-  /// Only the waits of a first thread count, since the others may be the housekeeping of a runtime.
+  /// A sleep or a wait on a connection counts as work only in a process's main thread, since other threads may be a
+  /// runtime's housekeeping.
   fileprivate var isOccupied: Bool {
     guard let call, call.hasWaited, call.sync == nil else { return true }
     guard identifier == process.identifier else { return false }

@@ -40,7 +40,10 @@ package struct HostPlan: Hashable, Sendable {
   package var limits: ProgramLimits = ProgramLimits()
   /// The capacity of each node's simulated disk, in MiB.
   package var diskSize: Int = 1_024
-  /// Whether the disk gives ext4's guarantees after a power loss, and not only those of the option `names: "strict"`.
+  /// Whether the simulated disk gives ext4's guarantees after a power loss.
+  ///
+  /// Otherwise (the option `names: "strict"`) they are weaker: for example, a rename or deletion becomes durable
+  /// when a directory is synced, or after 30 s.
   package var isExt4: Bool = true
   /// The probability of a thread switch at a system call, in parts per million.
   package var switching: UInt64 = 100_000
@@ -66,7 +69,9 @@ package struct ServerCommand: Hashable, Sendable {
   /// Whether the command's stdout carries replies to the lines fed to its stdin; otherwise it is a log like stderr.
   package let replies: Bool
   var isSetup: Bool = false
-  /// Whether a program of this run that is itself allowed has asked for the command, so that it needs no `--allow`.
+  /// Whether a program of this run has asked for the command, so that the user need not permit it with `--allow`.
+  ///
+  /// The asking program has itself been permitted.
   package var isAskedByProgram: Bool = false
   /// Whether the command is a script of Orrery's, which needs no `--allow` and gets none of an image's variables.
   var isOrrerysOwn: Bool = false
@@ -80,16 +85,20 @@ package struct ServerCommand: Hashable, Sendable {
 /// What a node did when it was run at one instant: its program's output, the segments that it sent, and its disk
 /// activity.
 package struct HostStep: Sendable {
-  /// What the node's program did; its time to wake includes the timers of TCP.
+  /// The output and outcome of the node's program at this instant, and when it must run next, counting the node's TCP
+  /// timers.
   package var program: ProgramStep = ProgramStep()
   package var segments: [Segment] = []
   package var hasWritten: Bool = false
-  /// The number of the last fsync that the node began in this step, for `finishSyncs`; nil if it began none.
+  /// The sequence number of the last fsync that the node began at this instant; nil if it began none.
+  ///
+  /// Passing it to `ServerHost.finishSyncs` completes that fsync.
   package var sync: Int?
   package var disk: DiskActivity = DiskActivity()
   package var setbacks: Setbacks = Setbacks()
   package var localState: LocalState = LocalState()
-  /// Why the instance that a deployment replaces is gone, if it has ended in this step.
+  /// How the program's old instance, which a rolling deployment replaces, has ended; nil unless it ended at this
+  /// instant.
   package var endOfOldInstance: ProgramFailure?
   /// The indices of the other nodes that must run at once, since a shared volume or loopback has something new for
   /// them.
@@ -107,10 +116,12 @@ package protocol ServerHost: NetworkFaultTarget {
   var secrets: Secrets { get }
   /// The real path of the node's working directory.
   var directory: String { get }
-  /// A warning that the node keeps data where its disk faults did not reach, as words that follow its name; nil if
-  /// none.
+  /// A warning that the node keeps data where injected disk faults did not reach; nil if there is none.
+  ///
+  /// It is worded to follow the node's name in a sentence.
   var doubtAboutDisk: String? { get }
-  /// The file at which `install` has failed, with the reason, if that is known.
+  /// The source file that could not be copied onto the node, followed by the reason in parentheses; nil if none is
+  /// known.
   var uncopiedPath: String? { get }
   /// The history of operations that a test program has written to `NodePaths.history`, if any.
   var history: [UInt8]? { get }
@@ -136,13 +147,15 @@ package protocol ServerHost: NetworkFaultTarget {
   func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure)
   /// Kills the node's program, whose connections the simulated kernel then closes.
   func stop()
-  /// Tells the node that the cluster has booted, so that faults can strike.
+  /// Tells the node that the cluster has booted, so that faults can be injected.
   ///
-  /// After a boot that several seeds share, `seed` is this run's own, from which the node draws its random choices.
+  /// If runs with different seeds share one boot, `seed` is this run's own, from which the node draws its further
+  /// random choices; otherwise it is nil.
   func endBoot(drawingFrom seed: UInt64?)
   func feed(_ line: String)
   func receive(_ segment: Segment, at now: RawInstant)
-  /// Completes the node's pending fsyncs up to and including the one with a number from `HostStep.sync`.
+  /// Completes the node's pending fsyncs, which are numbered in the order in which they began, up to and including
+  /// `number`.
   func finishSyncs(through number: Int)
   func run(at now: RawInstant, wallClock: RawInstant) -> HostStep
   func isListening(on port: UInt16) -> Bool
@@ -189,7 +202,9 @@ extension HostPlan {
     #endif
   }
 
-  /// The arguments of `ServerHost.install` that copy some paths of the scenario's folder under their last components.
+  /// Pairs each of some paths in the scenario's folder with the name that its copy gets on a node: its last component.
+  ///
+  /// The result is the argument for `ServerHost.install`.
   package func copies(of paths: [String]) -> [(source: String, name: String)] {
     paths.map { ("\(folder)/\($0)", String($0.split(separator: "/").last ?? "")) }
   }
