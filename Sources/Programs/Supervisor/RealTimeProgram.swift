@@ -8,9 +8,9 @@ package final class RealTimeClock {
   /// Starts the clock at zero.
   package init() {}
 
-  /// Sleeps until real time reaches the simulation's time `now`.
+  /// Sleeps until as much real time has passed as the simulation's time `now`, in nanoseconds.
   ///
-  /// A program whose `run` is overdue belongs to a paused node, and gets SIGSTOP.
+  /// A program that has missed its time to be polled belongs to a paused node, and gets SIGSTOP.
   fileprivate func wait(until now: RawInstant) {
     for program in programs where program.due < now { program.suspend() }
     let (seconds, attoseconds) = (origin + .nanoseconds(now) - .now).components
@@ -36,12 +36,13 @@ final class RealTimeProgram: ExternalProgram {
   private let limits: ProgramLimits
   private var streams: Streams
   private let lifeline: Descriptor
-  /// The process ID of the shell that runs `guardScript` and leads the process group; zero once the group was killed.
+  /// The ID of the program's process group, which is that of the shell that kills the group if Orrery dies; zero once
+  /// the group was killed.
   private var group: pid_t
   private var identifier: pid_t = 0
   private var lastActivity: RawInstant?
   private var isSuspended: Bool = false
-  /// When `run` is to be called again.
+  /// The simulation time, in nanoseconds, at which the program's pipes are next to be polled.
   fileprivate private(set) var due: RawInstant = .max
 
   init(_ launch: Launch, clock: RealTimeClock) throws(ProgramFailure) {

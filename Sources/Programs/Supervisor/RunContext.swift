@@ -8,8 +8,8 @@ package struct RunContext: @unchecked Sendable {
   package var recording: ServerRecording?
   package var feed: ClusterFeed?
   package var instruments: Instruments = Instruments()
-  /// The source of recorded calls to the nodes' simulated machines, which the run replays, for example up to a
-  /// snapshot.
+  /// The source of a recording of calls to the nodes' simulated machines, which the run replays instead of running
+  /// their programs again.
   ///
   /// It is nil if the run starts machines of its own.
   var keeper: (any TapeKeeper)?

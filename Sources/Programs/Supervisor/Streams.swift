@@ -17,9 +17,9 @@ struct Streams {
   let outputs: [Descriptor]
   /// The program's ends of the pipes for stdout and stderr, which are kept only until the program has started.
   private var theirs: [Descriptor]
-  /// The supervisor's ends of the output pipes of auxiliary commands, which run on the program's node.
+  /// The supervisor's ends of the output pipes of further commands that run on the same node as the program.
   ///
-  /// Their streams are numbered from `firstCommand`.
+  /// Their stream numbers begin at `firstCommand`, after those of stdout, stderr and the assertion file.
   private var commandOutputs: [Descriptor] = []
   /// The stdin pipes of the auxiliary commands that take requests, by command number.
   ///
@@ -118,7 +118,10 @@ struct Streams {
     guard max(written.bytes, partialLines[stream].count) <= limit else { throw .floodsOutput }
   }
 
-  /// Signals to epoll that an output has room again, by filling and draining the real pipe behind its descriptor.
+  /// Makes epoll report that one of the program's output streams is writable again, by filling and draining its real
+  /// pipe.
+  ///
+  /// `copy` is a duplicate of the program's writing end, and `capacity` is the pipe's size in bytes.
   func signalRoom(in stream: Int, through copy: Descriptor, capacity: Int) {
     var bytes: [UInt8] = Array(repeating: 0, count: capacity)
     _ = write(copy.number, bytes, capacity)

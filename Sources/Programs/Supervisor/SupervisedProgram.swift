@@ -7,7 +7,9 @@ import OrreryPlatform
 /// A thread whose call would block is kept at its seccomp stop, so the program is quiescent exactly when no thread is
 /// runnable. Virtual time passes only by the cost charged for system calls, and between two calls of `run`.
 final class SupervisedProgram: ExternalProgram {
-  /// How long a program pauses at a failpoint; a fault that is aimed there is injected within a few nanoseconds.
+  /// How long a program pauses at a failpoint, a named place in its code at which a fault can be injected.
+  ///
+  /// A fault that is aimed there is injected within a few nanoseconds.
   private static let failpointTime: Nanoseconds = Nanoseconds(10)
 
   let kernel: SimulatedKernel

@@ -19,7 +19,7 @@ struct ProgramInstant: Comparable {
   /// An instant before all others, which stands for "has always been due"; subtracting from it overflows.
   static let distantPast: ProgramInstant = ProgramInstant(.min)
 
-  /// The nanoseconds since `start`.
+  /// The nanoseconds of virtual time since the cluster began to boot.
   let raw: RawInstant
 
   init(_ raw: RawInstant) {

@@ -18,21 +18,23 @@ package final class ServerRecording: @unchecked Sendable {
   /// At least this many of the latest log lines are kept.
   private static let keptLines: Int = 500_000
 
-  /// The nodes of the run, which are kept because their directories are removed with them.
+  /// The run's simulated machines, one per node, which are kept alive because releasing one removes its directory.
   package var hosts: [any ServerHost] = [] {
     didSet {
       book.withLock { $0.nodes = hosts.map(\.name) }
       for host in hosts { host.capture = details }
     }
   }
-  /// The time on the programs' clocks at which the boot ended and the simulated run began; nil during the boot.
+  /// The time on the programs' clocks, in nanoseconds, at which the cluster had started up and the simulated run began;
+  /// nil until then.
   package var lead: RawInstant? {
     get { book.withLock { $0.lead } }
     set { book.withLock { $0.lead = newValue } }
   }
   /// A function that is given each log line as it is written, on the thread of the run.
   package var follower: ((Line) -> Void)?
-  /// The operations that programs have recorded through Orrery's control interface, as the bytes of a history.
+  /// The client operations that programs under test have reported to Orrery for checking, in the format of a history
+  /// file.
   package var operations: [UInt8] = []
   /// What the wall clocks show when the boot begins, from which the times of captured packets count.
   package var epoch: RawInstant = CalendarTime.usual.nanoseconds
@@ -41,8 +43,8 @@ package final class ServerRecording: @unchecked Sendable {
   private var refusals: [(nodeIndex: Int, time: RawInstant, name: String)] = []
   private var capture: PacketCapture?
 
-  /// The detailed record of traffic and writes, for explanations of failures and HTML reports; nil unless one is
-  /// wanted.
+  /// The record of what programs sent, wrote and logged, from which failure explanations and HTML reports are made; nil
+  /// if not requested.
   package let details: RunCapture?
 
   package init(capturing: Bool, details: RunCapture? = nil) {
@@ -62,7 +64,7 @@ package final class ServerRecording: @unchecked Sendable {
     follower?(line)
   }
 
-  /// The timestamp to print for a log line: the seconds of the run, or those of the boot while that lasts.
+  /// The timestamp to print for a log line: seconds since the run began, or since the boot while the cluster starts up.
   package func stamp(of line: Line) -> String { Self.stamp(of: line, after: lead) }
 
   private static func stamp(of line: Line, after lead: RawInstant?) -> String {

@@ -18,7 +18,8 @@ package final class SetupResult: @unchecked Sendable {
       (self.files, self.command) = (files, command)
     }
 
-    /// Creates a node with the files that the setup command begins with.
+    /// Creates the simulated machine on which a node's setup command runs, and installs the command's input files on
+    /// it.
     func makeHost(instruments: Instruments) throws(ProgramFailure) -> any ServerHost {
       let users: [String] = plan.names.indices.map { $0 == node ? user : "" }
       let host: any ServerHost =
@@ -56,7 +57,9 @@ package final class SetupResult: @unchecked Sendable {
   private var spinningPlace: String?
   package private(set) var end: ProgramFailure?
 
-  /// A function that gets the setup command's log lines and their time, unless this process has the result already.
+  /// A callback for a setup command's new log lines and their virtual time in nanoseconds.
+  ///
+  /// It is not called if this process has already cached the command's result.
   package typealias Watcher = ([String], RawInstant) -> Void
 
   package static func cached(_ recipe: Recipe, instruments: Instruments, watcher: Watcher)

@@ -1,7 +1,7 @@
 #if os(Linux)
 /// The fsyncs of a node that wait for its simulated storage device.
 struct SyncQueue {
-  /// An fsync under way.
+  /// One fsync call, which may have to wait for the simulated storage device.
   final class Sync {
     fileprivate let number: Int
     fileprivate let finish: () -> Int32
@@ -28,7 +28,8 @@ struct SyncQueue {
 
   var isBusy: Bool { !waiting.isEmpty }
 
-  /// Begins a sync that `finish` completes; one that does not need the device has ended when this returns.
+  /// Begins an fsync, and calls `finish` for its errno when it ends, which is at once unless it needs the storage
+  /// device.
   mutating func begin(needsDevice: Bool, finish: @escaping () -> Int32) -> Sync {
     if needsDevice { count += 1 }
     let sync: Sync = Sync(number: count, finish: finish)

@@ -33,7 +33,7 @@ final class LayerBase: @unchecked Sendable {
   private(set) var hasOverlays: Bool = false
   /// The files and folders in `/etc` that Orrery's user may not read.
   private(set) var closedSettings: [String] = []
-  /// The paths at which a whiteout hides the real machine's files from all nodes.
+  /// The paths of the real machine that are hidden from all nodes, each by an overlayfs whiteout (a deletion marker).
   private var hidden: [String] = []
   /// The folders over which an overlay has failed, and is not tried again, since each try writes to the kernel's log.
   let unfit: Mutex<Set<String>> = Mutex([])
@@ -63,8 +63,9 @@ final class LayerBase: @unchecked Sendable {
     "userxattr,xino=off,lowerdir=\(lower.joined(separator: ":")),upperdir=\(upper),workdir=\(work)"
   }
 
-  /// The lower layers for an overlay of one of the machine's folders, from the top down, by their paths in the
-  /// namespace.
+  /// Returns the lower directories for an overlay mount of a folder of the real machine, topmost first.
+  ///
+  /// Their paths are those within the mount namespace that holds the overlay layers.
   func layers(of path: String) -> [String] {
     if let known = knownLayers.withLock({ $0[path] }) { return known }
     let own: [String] = ["shown", "hidden"].map { "\(space.inside)/\($0)\(path)" }
@@ -74,7 +75,7 @@ final class LayerBase: @unchecked Sendable {
     return all
   }
 
-  /// Whether a lower layer's folder was empty when this process first looked.
+  /// Whether a lower directory of an overlay mount is empty; the first answer for each path is cached.
   func isEmpty(_ layer: String) -> Bool {
     if let known = emptiness.withLock({ $0[layer] }) { return known }
     let names: [String]? = try? FileManager.default.contentsOfDirectory(atPath: reaching(layer))
@@ -88,7 +89,8 @@ final class LayerBase: @unchecked Sendable {
       && FileTree.status(of: path) != nil
   }
 
-  /// Translates a path within the mount namespace into one by which this process, outside it, reaches the same file.
+  /// Translates a path within the mount namespace of the overlay layers into one that this process, outside that
+  /// namespace, can open.
   func reaching(_ path: String) -> String {
     path.isPath(within: space.inside) ? space.outside + path.dropFirst(space.inside.count) : path
   }

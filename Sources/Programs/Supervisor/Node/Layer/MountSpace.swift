@@ -28,7 +28,7 @@ final class MountSpace: @unchecked Sendable {
     (handles, inside, descriptors) = (made, path, opened)
   }
 
-  /// The user ID with which a namespace must have been made in order to hold nested ones.
+  /// The user and group ID that Orrery must have in a user namespace in which it creates nested namespaces.
   static let outerUser: uid_t = 1_000
 
   /// The path by which this process reaches the namespace's tmpfs.

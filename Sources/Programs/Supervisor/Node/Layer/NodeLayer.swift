@@ -18,14 +18,15 @@ final class NodeLayer {
   static let workspace: String = mountPoint + "/workspace"
 
   private static let mountPoint: String = "/sys/node"
-  /// The folders whose entries each get an overlay of their own if a mount in the folder prevents one for the whole.
+  /// The folders that are mounted entry by entry, each with its own overlay, if a mount inside prevents one overlay of
+  /// the whole folder.
   private static let divisible: [String] = [
     "/home", "/opt", "/srv", "/usr", "/var", "/var/lib", "/var/log",
   ]
 
   let space: MountSpace
   private let base: LayerBase
-  /// The container image that lies below the layer in place of the machine's files, if any.
+  /// The container image that supplies the node's read-only base files; nil if the real machine's files do.
   private let image: RootFolder?
   private(set) var isMounted: Bool = false
   /// The paths of the folders and links in the layer that only mirror entries of the real machine or the image.
@@ -44,7 +45,8 @@ final class NodeLayer {
   /// The path by which this process reaches the folder with the node's changes.
   var files: String { space.outside + "/files" }
 
-  /// Whether a write may have failed for want of room.
+  /// Whether the tmpfs that holds the node's changed files is nearly out of blocks or has no inodes left, so that a
+  /// write may have failed.
   var isFull: Bool {
     var status = statvfs()
     return fstatvfs(space.handles.folder, &status) == 0
@@ -59,7 +61,8 @@ final class NodeLayer {
     return FileTree.ancestors(of: path).allSatisfy(makeFolder) ? files + path : nil
   }
 
-  /// Whether the node has its own version of a resolved path in its layer.
+  /// Whether the node has created or changed the entry at a path (with links resolved), so that it is in the node's
+  /// writable overlay layer.
   func has(_ path: String) -> Bool {
     var status: stat = stat()
     return fstatat(
@@ -67,7 +70,8 @@ final class NodeLayer {
       && OwnerMark(of: status) != .machine
   }
 
-  /// Writes a default file into the layer, unless the scenario or its setup command has put one at that path.
+  /// Writes a default file into the node's writable overlay layer, unless the scenario or its setup command has put one
+  /// at that path.
   func provide(_ text: String, at path: String) {
     guard let real = prepare(path), FileTree.status(of: real) == nil else { return }
     FileTree.write(text, to: real)
@@ -77,7 +81,10 @@ final class NodeLayer {
   /// no link.
   func path(ofSetting name: String) -> String? { isMounted ? "\(files)/etc/\(name)" : nil }
 
-  /// Creates a folder in the layer like the one that it covers; returns false if something else has the name.
+  /// Creates a folder in the node's writable overlay layer, modelled on the real machine's or image's folder at that
+  /// path.
+  ///
+  /// Returns false if that fails, as when the layer has something other than a folder there.
   private func makeFolder(_ path: String) -> Bool {
     if let known = FileTree.status(of: files + path) { return known.isDirectory }
     let original: stat? = (image.map { $0.status(of: path) } ?? FileTree.status(of: path)).flatMap {
@@ -87,7 +94,8 @@ final class NodeLayer {
     return FileTree.makeFolder(files + path, like: original)
   }
 
-  /// Mounts the node's root from the overlays, with empty folders at some paths.
+  /// Mounts the node's root file system from overlays of the real machine or a container image, after creating
+  /// `folders` in it.
   func mount(withFolders folders: [String], in layout: NodeLayout) throws(ProgramFailure) {
     workspace = layout.workspace
     for path in folders + [workspace].compactMap(\.self)
@@ -139,8 +147,8 @@ final class NodeLayer {
     }
   }
 
-  /// Shows a folder of the machine in the node's root: by an overlay if possible, otherwise entry by entry or
-  /// read-only.
+  /// Mounts a folder of the real machine in the node's root: as one writable overlay if possible, otherwise entry by
+  /// entry or read-only.
   private func showFolder(_ path: String) throws(ProgramFailure) {
     let layers: [String] = base.layers(of: path)
     guard let bottom = layers.last else { return }
@@ -176,7 +184,8 @@ final class NodeLayer {
     guard code == 0 else { throw .notStarted(call: "mount", code: code) }
   }
 
-  /// Copies all changes of another node's layer into this one, including its removals.
+  /// Copies another node's file changes, including removals, into this node's writable overlay layer; returns false on
+  /// failure.
   func copy(_ other: NodeLayer) -> Bool {
     precondition(!isMounted, "nothing may change below an overlay")
     let entries: [(path: String, status: stat)] = FileTree.entries(of: other.files)

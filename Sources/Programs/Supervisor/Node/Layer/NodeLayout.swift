@@ -53,11 +53,11 @@ package struct NodeLayout: Hashable, Sendable {
   /// The shared volumes that the node mounts; each covers a folder of its disk, whose first contents go into the
   /// volume.
   package var shared: [Mount] = []
-  /// The volumes of a container that lie within shared volumes, but are its own.
+  /// The paths of a container's private volumes that are mounted inside a volume which it shares with other nodes.
   var unshared: [String] = []
   /// The volumes that the node serves by NFS.
   package var exports: [VolumeExport] = []
-  /// The folders with a tmpfs, besides `temporaryFolders`.
+  /// The further folders on which this node mounts a tmpfs, besides `/tmp`, `/run` and `/dev/shm`.
   package var temporary: [String] = []
   package var readOnly: [String] = []
   package var placements: [Placement] = []
@@ -121,7 +121,8 @@ package struct NodeLayout: Hashable, Sendable {
     path != "/" && (!isOwn(path) || path.isPath(within: "/tmp"))
   }
 
-  /// The path of `workspace` if the node's own `/tmp` would cover it; nil otherwise.
+  /// The real folder in which the node's program starts, if one of the node's own mounts, such as `/tmp`, would hide
+  /// it; nil otherwise.
   var coveredWorkspace: String? { workspace.flatMap { Self.isOwn($0) ? $0 : nil } }
 
   func isInWorkspace(_ path: String) -> Bool { workspace.map(path.isPath) == true }

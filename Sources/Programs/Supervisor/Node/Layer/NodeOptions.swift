@@ -5,9 +5,10 @@ package struct NodeOptions: Hashable, Sendable {
   package var processors: Int?
   /// The node's limit on open descriptors, `RLIMIT_NOFILE`; nil for the default.
   package var descriptors: Int?
-  /// Whether a container has an init before its main process, which is then not process 1.
+  /// Whether a container acts as if an init were its process 1, as with `docker run --init`, so that its main process
+  /// has another ID.
   package var hasInit: Bool = false
-  /// Whether a container's stdin never ends.
+  /// Whether a container's stdin stays open, as with Compose's `stdin_open`, instead of being empty.
   package var keepsInputOpen: Bool = false
   /// Additional lines for the node's `/etc/hosts`.
   package var extraHosts: [String] = []
@@ -20,7 +21,7 @@ package struct VolumeExport: Hashable, Sendable {
   package let volume: String
   /// How long a client's locks outlast its last request.
   package var lease: RawDuration = 90_000_000_000
-  /// The longest time for which a client trusts its cache.
+  /// The longest time, in nanoseconds, for which an NFS client uses its cache without asking the server.
   package var attributeTimeout: RawDuration = 60_000_000_000
 
   package init(of volume: String) {

@@ -14,7 +14,9 @@ enum NodeSettings {
   private static let systemUsers: [[Substring]] = systemEntries(of: "/etc/passwd", fields: 7)
   private static let systemGroups: [[Substring]] = systemEntries(of: "/etc/group", fields: 4)
 
-  /// The contents of each of `paths` for a node; a container gets only the first four, which are about host names.
+  /// Returns the contents of a node's generated `/etc` files, such as `hosts` and `passwd`, in the order of `paths`.
+  ///
+  /// A container gets only the first four, which are about host names.
   static func texts(of host: Host) -> [String] {
     let own: [(name: String, number: uid_t)] =
       [("root", 0)] + (host.user == 0 ? [] : [(host.userName, host.user)])

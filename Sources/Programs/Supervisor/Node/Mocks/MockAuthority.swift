@@ -45,7 +45,8 @@ package final class MockAuthority: Sendable {
     }
   }
 
-  /// The real folder with the certificates and keys that the script has written; nil if it has failed.
+  /// The real folder with the generated TLS certificates and keys of the mock services; nil if generating them has
+  /// failed.
   var folder: String? {
     #if os(Linux)
     if complaint == nil, let host = result?.host as? Host { return host.annex + "/out" }

@@ -32,7 +32,7 @@ final class NodeTrust {
 
   /// The real folders that the node needs for the mocks, each with the path at which it is mounted.
   let mounts: [(source: String, target: String)]
-  /// The mocks' authority, which is kept alive because it owns one of the mounted folders.
+  /// The certificate authority of the mock services, which is kept alive because it owns a folder that the node mounts.
   private let authority: MockAuthority
   private let folder: String
   private let certificate: [UInt8]

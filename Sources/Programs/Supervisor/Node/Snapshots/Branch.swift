@@ -10,9 +10,11 @@ import OrreryPlatform
 final class Branch: TapeKeeper {
   /// The most snapshots that one run takes after that of its boot; each keeps a copy of every process alive.
   private static let mostDepth: Int = 12
-  /// How many times the real cost of a snapshot a run goes on before it takes the next, which bounds the overhead.
+  /// The real time that a run goes on before its next snapshot, as a multiple of what a snapshot costs, which bounds
+  /// the overhead.
   private static let spacing: Int = 5
-  /// The factor that lengthens the wait after a snapshot could not be taken, since the obstacle probably lasts.
+  /// The factor that lengthens the wait before the next attempt after a snapshot could not be taken, since the cause
+  /// probably lasts.
   private static let obstacleBackoff: Int = 4
 
   var tape: HostTape?
@@ -21,7 +23,8 @@ final class Branch: TapeKeeper {
   private let request: Brancher.Request
   private let link: BranchLink
   private let began: ContinuousClock.Instant = .now
-  /// The real time at which this run takes its next snapshot; nil until the programs are restored.
+  /// The real time at which this run takes its next snapshot; nil until its programs have been restored from the
+  /// snapshot that it began at.
   private var due: ContinuousClock.Instant?
 
   init(
@@ -32,7 +35,8 @@ final class Branch: TapeKeeper {
     tape = origin.tape
   }
 
-  /// Ends this fork's process, and tells its parent to make the run from the start instead.
+  /// Abandons this run from a snapshot: it exits the forked process, and tells the parent to repeat the run without a
+  /// snapshot.
   func giveUp(because reason: String) { end(with: .failed(SnapshotObstacle(reason))) }
 
   func run() {
@@ -62,7 +66,7 @@ final class Branch: TapeKeeper {
     due = .now + (.now - began + origin.cost) * Self.spacing
   }
 
-  /// Takes a snapshot here if one is due, and returns false if not.
+  /// Takes a snapshot of the running cluster if one is due; returns false if none is taken.
   ///
   /// If it takes one, it never returns: this process serves the snapshot, and a fork of it makes the rest of the run.
   func offerSnapshot(isOfBoot: Bool) -> Bool {

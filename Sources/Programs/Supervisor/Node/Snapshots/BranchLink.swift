@@ -9,7 +9,8 @@ final class BranchLink {
     case needsProcesses
     /// The real IDs of the new forks of each node's frozen processes.
     case processes([[pid_t]])
-    /// The run's result; `stays` says that the fork has become a snapshot itself, and waits for further requests.
+    /// The result of a requested run; `stays` says that the forked process that sends it now holds a snapshot, and
+    /// waits for further requests.
     case reply(Brancher.Reply, stays: Bool)
     case diverged(at: Int)
     case failed(SnapshotObstacle)
@@ -55,7 +56,9 @@ final class BranchLink {
     }
   }
 
-  /// Waits for the next message, while the other threads block in `betweenForks`; a dead peer gives `failed`.
+  /// Waits for the next message from the process at the other end, and returns `failed` if that process has died.
+  ///
+  /// Meanwhile, this process's other threads block in `Brancher.betweenForks`.
   func receive() -> Message {
     var body: [UInt8] = []
     Brancher.betweenForks {

@@ -13,8 +13,8 @@ package final class Brancher {
 
   package struct Reply: Codable {
     package let text: String
-    /// Whether later requests will probably resemble this run, so that its snapshots should replace those of other
-    /// runs.
+    /// Whether later requested runs will probably resemble the one just made, so that its snapshots should replace
+    /// those of other runs.
     let isPromising: Bool
 
     package init(_ text: String, isPromising: Bool) {
@@ -35,12 +35,15 @@ package final class Brancher {
   private let work: (String, RunContext) -> Reply
   let prepareBranch: () -> Void
   let report: (Event) -> Void
-  /// Keeps this thread on one processor for as long as there are snapshots, which outlast the run that has pinned it.
+  /// Keeps this thread on one CPU for as long as any snapshot exists, since snapshots outlast the CPU pinning of the
+  /// run that took them.
   private var pin: ProcessorPin?
 
-  /// Creates a brancher; `work` answers a request by running exactly one simulation in the context that it is given.
+  /// Creates an object that answers requests for runs from snapshots; `work` must run exactly one simulation, in the
+  /// context that it is given.
   ///
-  /// In a fork, `work` sees this process as it was when the snapshot was taken.
+  /// In a fork of a snapshot, `prepareBranch` is called first, and `work` sees this process as it was when the snapshot
+  /// was taken.
   package init(
     in context: RunContext, prepareBranch: @escaping () -> Void, report: @escaping (Event) -> Void,
     work: @escaping (String, RunContext) -> Reply
@@ -51,7 +54,10 @@ package final class Brancher {
     self.work = work
   }
 
-  /// Makes the requested run in this process; without a `keeper` to supply recorded host calls, it runs from the start.
+  /// Performs the run that the request `text` describes, in this process.
+  ///
+  /// `keeper` may supply a recording of calls to the simulated machines to replay; without one, the programs run from
+  /// the start.
   func run(_ text: String, keeper: (any TapeKeeper)? = nil) -> Reply {
     var context: RunContext = context
     context.keeper = keeper
@@ -66,11 +72,12 @@ package final class Brancher {
   }
 
   #if os(Linux)
-  /// Records a run's host calls up to the end of the cluster's boot, where it takes the first snapshot and ends the
-  /// run.
+  /// Records a run's calls to its simulated machines until the cluster has started up, then takes the first snapshot
+  /// and ends the run.
   private final class Boot: TapeKeeper {
     var tape: HostTape?
-    /// The snapshot taken at the end of the boot, which is unusable if `obstacle` is set too.
+    /// The snapshot taken once the cluster has started up; it is unusable if freezing it has failed, which sets
+    /// `obstacle`.
     var snapshot: Snapshot?
     var obstacle: SnapshotObstacle?
 
@@ -92,19 +99,22 @@ package final class Brancher {
     }
   }
 
-  /// The snapshots taken at the ends of different boots, with the one most likely to fit the next request first.
+  /// The snapshots of freshly started clusters, each from a different start-up, with the one most likely to suit the
+  /// next requested run first.
   private var boots: [Snapshot] = []
-  /// How many more failures of snapshots are tolerated; at zero, all runs begin at the start.
+  /// How many more failures of snapshots are tolerated; at zero, no further cluster is started in order to take one.
   ///
-  /// A failure wastes a boot and takes one off, and a run from an existing snapshot saves a boot and adds one.
+  /// A failure wastes a cluster's start-up and subtracts one; a run from an existing snapshot saves a start-up and adds
+  /// one.
   private var credit: Int = 3
 
   deinit { keepBoots(0) }
 
-  /// Answers a request for a run, and says whether it was made from a snapshot.
+  /// Performs the run that the request `text` describes, and returns its reply and whether it resumed from a snapshot
+  /// (`isBranch`).
   ///
-  /// `takesSnapshots` asks for further snapshots after the one at the end of the boot, and `fromBoot` ignores those
-  /// later ones.
+  /// The first snapshot is taken when the cluster has started up. `takesSnapshots` asks for later ones too, and
+  /// `fromBoot` resumes only from the first.
   package func answer(_ text: String, takesSnapshots: Bool, fromBoot: Bool = false) -> (
     text: String, isBranch: Bool
   ) {
@@ -134,7 +144,8 @@ package final class Brancher {
       text, from: boots.count - 1, for: boot.obstacle ?? SnapshotObstacle("a boot did not repeat"))
   }
 
-  /// Answers a request from the boot's snapshot at an index; nil if the requested run boots differently.
+  /// Performs a requested run from the start-up snapshot `boots[index]`; nil if that run starts its cluster
+  /// differently.
   private func answer(_ request: Request, fromBootAt index: Int) -> (text: String, isBranch: Bool)?
   {
     switch boots[index].answer(request, for: self) {

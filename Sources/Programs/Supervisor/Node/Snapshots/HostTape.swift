@@ -3,12 +3,12 @@
 /// Hosts are deterministic. So any run that makes the same calls gets their results from the tape, whatever its
 /// scenario, and at the tape's end the hosts are just as that run would have left them.
 final class HostTape {
-  /// The most calls that a tape records, which take about 100 MB.
+  /// The most calls to simulated machines that are recorded for replay, which take about 100 MB.
   private static let mostCalls: Int = 2_000_000
 
   let hosts: [any ServerHost]
   private(set) var calls: [(hash: Int, result: Any)] = []
-  /// Whether the recording has every call so far; false once the hosts have gone on without being recorded.
+  /// Whether every call to the simulated machines so far has been recorded; false once they have run on unrecorded.
   var isComplete: Bool = true
 
   init(of hosts: [any ServerHost]) {
@@ -24,22 +24,30 @@ final class HostTape {
 
 /// Supplies the recording of host calls (`HostTape`) that a run replays, and decides what happens at its end.
 protocol TapeKeeper: AnyObject {
-  /// The recorded host calls for the run to replay; nil if the run is to record them, which it then stores here.
+  /// The recorded calls to simulated machines that a run replays; if it is nil, the run records its own calls and
+  /// stores them here.
   var tape: HostTape? { get set }
 
-  /// Notes that the run's call at a position differs from the recorded one; if this returns, the run gets its own
-  /// hosts.
+  /// Notes that a run's call to a simulated machine differs from the recorded call at index `position`.
+  ///
+  /// If this returns, the run continues on fresh machines of its own.
   func noteDivergence(at position: Int)
-  /// Notes that the run has replayed all recorded calls, and needs the live hosts from now on.
+  /// Notes that a run has replayed all recorded calls to its simulated machines, and needs their programs to really run
+  /// from now on.
   func noteEndOfTape()
-  /// Lets the keeper take a snapshot while no node runs; returns true if it has frozen the hosts, which ends the run.
+  /// Offers a chance to take a snapshot while no node runs; returns true if one has frozen the nodes, which ends the
+  /// run.
+  ///
+  /// `isOfBoot` says that the cluster has just finished starting up.
   func offerSnapshot(isOfBoot: Bool) -> Bool
 }
 
-/// Keeps one recording of host calls and their results for all replays of one seed, so that its programs run only once.
+/// Keeps one recording of the calls to simulated machines and their results for all replays of one seed, so that the
+/// programs run only once.
 final class SharedRun: TapeKeeper {
   var tape: HostTape? { didSet { pin = ProcessorPin() } }
-  /// Keeps this thread on the programs' processor, since they outlast the replay that has started and pinned them.
+  /// Keeps this thread on the same CPU as the supervised programs, which outlast the replay that started and pinned
+  /// them.
   private var pin: ProcessorPin?
 
   func noteDivergence(at position: Int) {}

@@ -14,11 +14,14 @@ final class Snapshot {
   private(set) var cost: Duration = .zero
   private var hosts: [FrozenHost] = []
   private var volumes: [FrozenVolume] = []
-  /// The link to the fork that has become the next snapshot of the run, if any.
+  /// The connection to the forked process that holds the next snapshot of the same run, if there is one.
   private var later: BranchLink?
   private let began: ContinuousClock.Instant = .now
 
-  /// Records the state of the nodes in `tape` without changing it, so that the run can go on if this throws.
+  /// Records the state of a run's simulated machines (`tape.hosts`) without changing it, so that the run can go on if
+  /// this throws.
+  ///
+  /// `earlier` is the run's previous snapshot, if any.
   init(of tape: HostTape, after earlier: Snapshot?) throws(SnapshotObstacle) {
     (self.tape, depth, budget) = (
       tape, earlier.map { $0.depth + 1 } ?? 0, earlier?.budget ?? SnapshotBudget()
@@ -35,7 +38,8 @@ final class Snapshot {
     }
   }
 
-  /// Freezes all processes and volumes; the current run cannot go on afterwards, even if this fails.
+  /// Freezes the cluster's processes and shared volumes for the snapshot; the current run cannot go on afterwards, even
+  /// if this fails.
   func freeze() throws(SnapshotObstacle) {
     for volume in volumes { volume.releaseOrphans() }
     for host in hosts { try host.freeze(within: &budget) }
@@ -56,10 +60,11 @@ final class Snapshot {
     for host in hosts { host.discard() }
   }
 
-  /// Answers a request from the latest snapshot that fits it.
+  /// Performs a requested run from the latest snapshot, this one or a later one, whose recorded calls to the nodes
+  /// match that run's.
   ///
-  /// A later one is tried first. If the run diverges from that one's recorded calls, the position tells whether this
-  /// one fits.
+  /// A later snapshot is tried first. If the run diverges from its calls, the position of the divergence tells whether
+  /// this one matches.
   func answer(_ request: Brancher.Request, for brancher: Brancher) -> BranchLink.Message {
     if let later, !request.beginsAtBoot {
       later.send(.request(request))

@@ -17,7 +17,8 @@ struct SnapshotObstacle: Error, Codable {
     guard condition else { throw Self(reason()) }
   }
 
-  /// Unwraps the result of a step, or throws an obstacle with the current errno if it is nil.
+  /// Unwraps an operation's result; if it is nil, throws an error with the operation's name (`step`) and the current
+  /// errno.
   static func need<Value>(_ value: Value?, _ step: String) throws(Self) -> Value {
     guard let value else { throw Self(step, code: errno) }
     return value

@@ -1,19 +1,22 @@
-/// Routes one run's calls to its hosts: it replays recorded results (the tape) while the calls match, then goes live.
+/// Routes one run's calls to its simulated machines (hosts), answering them from a recording (the tape) while they
+/// match it, and then really executing them.
 package final class TapeHead {
-  /// The hosts on which the calls were recorded, whose state may be ahead of the run while it replays them.
+  /// The simulated machines of the run, whose state may be ahead of the run while it replays calls that were recorded
+  /// on them.
   package var hosts: [any ServerHost] { tape.hosts }
   private var tape: HostTape
   private var keeper: (any TapeKeeper)?
-  /// Fresh hosts in case the run diverges from a shared recording, and the run's calls so far, to bring them up to
-  /// date.
+  /// Fresh simulated machines for a run that may diverge from the recording it replays, and its calls so far, which
+  /// bring them up to date.
   private var spare: (hosts: [any ServerHost], calls: [([any ServerHost]) -> Void])?
   private var position: Int = 0
   private var isLive: Bool = true
   private var isLooking: Bool = false
 
-  /// Creates the hosts of a run, or takes over those of the recording (`HostTape`) that the context supplies.
+  /// Creates a run's simulated machines, or takes over those of a recording of calls (`HostTape`) that `context`
+  /// supplies.
   ///
-  /// A run that keeps its logs and files needs its programs from the start, so it uses no tape.
+  /// A run that keeps its logs and files needs its programs from the start, so it replays no recording.
   package init(of plan: HostPlan, users: [String], seed: UInt64, in context: RunContext)
     throws(ProgramFailure)
   {
@@ -32,8 +35,8 @@ package final class TapeHead {
     call(on: 0, given: [plan, users, seed] as [AnyHashable], line: 0) { _ in }
   }
 
-  /// Returns the result of a call on a host: the recorded one if the same call is next on the tape, or else that of
-  /// `work`.
+  /// Returns the result of a call to a simulated machine: the recorded result if the same call is next in the
+  /// recording, or else that of `work`.
   ///
   /// `line`, the caller's source line, tells the kinds of call apart. Recording stops before a result that is not
   /// replayable.
@@ -69,7 +72,8 @@ package final class TapeHead {
     return result
   }
 
-  /// Abandons a recording that the run no longer matches, by repeating the run's calls so far on the spare hosts.
+  /// Abandons a recording of calls that the run has stopped matching, by repeating the run's calls so far on fresh
+  /// simulated machines.
   private func diverge() {
     keeper?.noteDivergence(at: position)
     guard let (hosts, calls) = spare.take() else { preconditionFailure("a run diverges only once") }
@@ -78,7 +82,8 @@ package final class TapeHead {
     tape.isComplete = false
   }
 
-  /// Runs `work` without recording its calls on the hosts; it is skipped while the run replays recorded calls.
+  /// Runs `work`, which inspects the simulated machines, without recording its calls; it is skipped while the run
+  /// replays recorded calls.
   package func look(_ work: () -> Void) {
     guard isLive else { return }
     isLooking = true
@@ -86,12 +91,16 @@ package final class TapeHead {
     isLooking = false
   }
 
-  /// Lets the `TapeKeeper` take a snapshot while no node runs; returns true if it has, and the run must then end.
+  /// Offers a chance to take a snapshot of the cluster while no node runs; returns true if one was taken, and the run
+  /// must then end.
+  ///
+  /// `isOfBoot` says that the cluster has just finished starting up.
   package func offerSnapshot(isOfBoot: Bool) -> Bool {
     isLive && tape.isComplete && keeper?.offerSnapshot(isOfBoot: isOfBoot) == true
   }
 
-  /// Kills the hosts' programs at the end of the run, unless a `TapeKeeper` owns them.
+  /// Kills the nodes' programs at the end of the run, unless they are kept for snapshots or further replays (by a
+  /// `TapeKeeper`).
   package func end() {
     for host in hosts where keeper == nil {
       // This end is no part of the run.

@@ -73,9 +73,10 @@ package struct TapedHost {
     }
   }
 
-  /// Returns the programs' new requests to Orrery's control interface.
+  /// Returns the new requests that the node's programs have made to Orrery itself, through its control interface.
   ///
-  /// Any request ends the recording, since the run answers it by changing the object, which cannot be replayed.
+  /// Any request ends the recording of calls for replay, since the run answers it by changing the `ControlCall`, which
+  /// cannot be replayed.
   package func takeControlCalls() -> [ControlCall] {
     head.call(
       on: nodeIndex, given: 0, line: #line, work: { $0.takeControlCalls() }, isReplayable: \.isEmpty

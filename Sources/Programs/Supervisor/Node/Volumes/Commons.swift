@@ -8,7 +8,7 @@ import OrreryTCP
 final class Commons {
   private struct Member { weak var host: Host? }
 
-  /// The counter that numbers the changes of all nodes' disks in one sequence; nil unless they share volumes.
+  /// The counter that gives the changes to all nodes' simulated disks one common order; nil unless nodes share volumes.
   let counter: DiskCounter?
   private(set) var volumes: [SharedVolume] = []
   private var members: [Member] = []
@@ -28,7 +28,8 @@ final class Commons {
     members.indices.contains(nodeIndex) ? members[nodeIndex].host : nil
   }
 
-  /// Registers a node, unless it is registered already; nodes must be added in the order of their indices.
+  /// Registers a node's simulated machine, unless it is registered already; nodes must be added in the order of their
+  /// indices.
   func add(_ host: Host) {
     if members.count == host.nodeIndex { members.append(Member(host: host)) }
   }
@@ -60,7 +61,8 @@ struct CommonsLinks {
   var outbox: [Segment] = []
   var alerted: [Int] = []
   var deeds: [String] = []
-  /// When the node's programs next check whether another node has released what they wait for.
+  /// The virtual time, in nanoseconds, at which the node's programs that wait on a shared volume, as for a lock, next
+  /// check whether they can go on.
   var nextPoll: RawInstant = 0
 }
 #endif

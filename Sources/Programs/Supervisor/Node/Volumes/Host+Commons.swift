@@ -8,8 +8,10 @@ extension Host {
   /// A node that goes down alerts nobody, although that releases its locks and closes its Unix sockets.
   private static let pollInterval: RawDuration = 50_000_000
 
-  /// Registers the node with the `Commons`, and lets its stack find listeners that share its network; call it for each
-  /// new stack.
+  /// Registers the node with the state that all nodes share, and lets its TCP stack find listeners on nodes in the same
+  /// network namespace.
+  ///
+  /// Call it for each new TCP stack.
   func joinCommons() {
     commons?.add(self)
     guard plan.layouts.contains(where: { $0.settings.networkOwner != nil }) else { return }
@@ -23,7 +25,8 @@ extension Host {
 
   private var networkOwner: Int { layout.settings.networkOwner ?? nodeIndex }
 
-  /// Whether a program waits for what another node may do to a volume.
+  /// Whether a program of this node may be waiting for another node to act on a shared volume, as by releasing a lock
+  /// or writing to a pipe.
   private var awaitsVolume: Bool {
     guard !mounts.isEmpty, let kernel = program?.kernel else { return false }
     return mounts.contains { $0.volume.hasChannels }
@@ -72,7 +75,8 @@ extension Host {
     return clients.reduce(poll) { min($0, $1.deadline(ofNode: nodeIndex)) }
   }
 
-  /// Receives a segment with an NFS request or answer; the node's NFS server answers only while its program runs.
+  /// Receives a simulated network packet with an NFS request or answer; the node's NFS server answers only while the
+  /// node's program runs.
   func receive(fileCall segment: Segment, at now: RawInstant) {
     guard segment.destination.port == NFSServer.port else {
       if mounts.contains(where: { $0.client?.take(answer: segment) == true }) { wakeProgram() }

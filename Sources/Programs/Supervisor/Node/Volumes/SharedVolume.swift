@@ -55,7 +55,8 @@ final class SharedVolume {
   var folder: String { disk.real(path) }
   var hosts: [Host] { commons?.hosts.filter { $0.mount(of: disk) != nil } ?? [] }
 
-  /// The disk whose faults apply to the volume when a node uses it: the NFS server's, or else the node's own.
+  /// Returns the simulated disk whose injected faults apply when a node uses the volume: the NFS server's, or else that
+  /// node's own.
   private func faultyDisk(for host: Host) -> NodeDisk {
     server.flatMap { commons?[$0.node] }?.disk ?? host.disk
   }
@@ -85,8 +86,9 @@ final class SharedVolume {
     for host in hosts { host.disk.survey() }
   }
 
-  /// Moves the entries that the volume lacks from a node's own folder into it, except those that belong to inner
-  /// mounts.
+  /// Moves the files that a node has in its own folder at the mount point `top` into the shared volume.
+  ///
+  /// It skips those that the volume already has, and those that belong to mounts below `top`.
   private func merge(_ top: String, of host: Host) {
     let source: String = host.disk.real(top)
     for (path, status) in FileTree.entries(of: source) {
@@ -103,7 +105,8 @@ final class SharedVolume {
     }
   }
 
-  /// Gives the volume's disk the time and the disk faults that apply to a node; call it before that node runs.
+  /// Sets the volume's simulated disk to a node's current time and to the disk faults that apply to that node; call it
+  /// before the node runs.
   func prepare(for host: Host) {
     disk.prepare(for: host.disk, on: faultyDisk(for: host))
     // Another node would be blamed for the loss of pages that it never knew to be dropped.

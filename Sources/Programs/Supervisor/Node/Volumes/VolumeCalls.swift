@@ -3,18 +3,18 @@ import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
 
-/// Wraps the handler of every system call that names a file of a shared volume, by a path or a descriptor.
+/// Wraps the handler of every system call that names a file of a volume that nodes share, by a path or a descriptor.
 ///
-/// It finds those arguments by their formats in the call's row of the `CallTable`.
+/// It finds those arguments by the formats that the table of system calls (`CallTable`) declares for them.
 struct VolumeCalls: ServerCallHandler {
   /// A file of a shared volume that a call names by a path or a descriptor.
   struct Target {
     let mount: VolumeMount
     /// The file's name within the volume.
     let name: String
-    /// The disk's record of the file; nil if no file has that name.
+    /// The simulated disk's record of the file that the system call names; nil if no such file exists.
     let file: DataFile?
-    /// The open file, if the call names a regular file by its descriptor.
+    /// The open file description, if the system call names a regular file by its descriptor.
     var open: DiskFile?
   }
 
@@ -54,7 +54,8 @@ struct VolumeCalls: ServerCallHandler {
     return own + targets(of: Location(resolved, follows: true, in: call))
   }
 
-  /// Handles `inotify_add_watch`, noting a watch on a shared volume.
+  /// Lets `inotify_add_watch` execute, after noting whether it watches a shared volume, where other nodes can then wake
+  /// the watcher.
   func watch(_ path: Location) -> Treatment {
     noteChannel(at: path)
     return .execute

@@ -8,7 +8,7 @@ import OrreryPlatform
 /// Setting it in the node's environment would not work: scripts overwrite that, and it also reaches JVMs that would not
 /// start with an agent.
 struct RuntimeHook {
-  /// The environment entry that tells the supervisor to give a process no hook.
+  /// The environment entry that keeps Orrery from loading its hook for delaying threads into a Python or Java process.
   static let refusal: String = "ORRERY_HOOKS=0"
   private static let pythonPath: String = "PYTHONPATH="
   private static let jar: String = HookFolder.target + "/agent.jar"
@@ -19,11 +19,14 @@ struct RuntimeHook {
     "-Xshare:on", "-Xshare:dump", "SharedArchive", "-XX:ArchiveClassesAtExit", "-XX:AOT",
     "-Djava.system.class.loader", "--limit-modules", "-minimal", jar,
   ]
-  /// The bytes of stack reserved for the added text; they are fixed so that the text's length does not move the stack.
+  /// The bytes of a new process's stack that are reserved for the variable or argument that loads the hook.
+  ///
+  /// The size is fixed so that the text's length does not move the stack.
   private static let room: Int = 4_352
-  /// A `PYTHONPATH` must be shorter than this to fit into `room` together with the hook's folder.
+  /// The exclusive limit, in bytes, on a `PYTHONPATH` to which the hook's folder is added, since both must fit into a
+  /// fixed space on the stack.
   private static let longestPythonPath: Int = 4_096
-  /// How many bytes of a JVM's `@file` of arguments are searched for `obstacles`.
+  /// How many bytes of a JVM's `@file` of arguments are searched for options that rule out adding Orrery's Java agent.
   private static let largestArgumentFile: Int = 1 << 18
 
   private let thread: TracedThread
@@ -47,8 +50,10 @@ struct RuntimeHook {
     guard !variables.contains(Self.refusal), exists(Self.jar) else { return nil }
   }
 
-  /// Writes the hook's variable or argument below the address `top`, and returns the address below which the stack is
-  /// free.
+  /// Adds the variable or argument that makes Python or Java load Orrery's hook to a new process's stack, below the
+  /// address `top`.
+  ///
+  /// Returns the address below which the stack is free.
   func insert(into stack: inout InitialStack, below top: Int, in layout: AddressLayout) -> Int {
     guard let (text, replaced) = isJava ? javaArgument : pythonVariable(in: stack) else {
       return top

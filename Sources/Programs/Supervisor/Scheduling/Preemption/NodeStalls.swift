@@ -108,8 +108,8 @@ final class NodeStalls {
     return true
   }
 
-  /// Decides whether a thread that the scheduler has picked is delayed first; returns true if it has to wait instead of
-  /// running.
+  /// Decides whether to inject a delay before the time slice of a thread that the scheduler has picked; returns true if
+  /// the thread has to wait.
   func holds(_ thread: TracedThread, in kernel: SimulatedKernel) -> Bool {
     guard exchange(&kernel.hasHadTurn, with: true) else {
       return holdsRestart(of: thread, in: kernel)

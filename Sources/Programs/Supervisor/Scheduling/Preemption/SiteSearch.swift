@@ -14,8 +14,9 @@ struct SiteSearch {
   /// The number of thread time slices after which a simulated machine is allowed one more breakpoint hit, so that hits
   /// slow a long run by about an eighth.
   private static let turnsPerHit: Int = 16
-  /// How often the lock functions of libraries, which are called very often, get their breakpoints back: once per this
-  /// many newly allowed breakpoint hits.
+  /// How rarely the lock functions of libraries, which are called very often, get their removed breakpoints back.
+  ///
+  /// That happens once each time the simulated machine's allowance of breakpoint hits has grown by this number.
   private static let hitsPerLibraryRound: Int = 16
   /// The least number of hits after which the breakpoint at a lock or a call of `exit` is removed.
   private static let lockBudget: Int = 16
@@ -26,17 +27,18 @@ struct SiteSearch {
   /// The number of hit limits, each twice the last, from which each breakpoint picks one at random, so that they are
   /// not all removed together.
   private static let budgetSizes: UInt64 = 4
-  /// The cap on one breakpoint's remaining hits once the simulated machine has used up its total allowance of hits
-  /// (`credit`).
+  /// The cap on the hits left before a breakpoint is removed, once the simulated machine has used up its total
+  /// allowance of breakpoint hits.
   ///
   /// It is applied at each hit, before the division by `budgetDivisorInDebt`.
   private static let largestBudgetInDebt: Int = 64
-  /// The number by which each hit divides a breakpoint's remaining hits once the simulated machine has used up its
-  /// total allowance of hits (`credit`).
+  /// The number by which each hit divides the hits left before a breakpoint is removed, once the simulated machine has
+  /// used up its total allowance of breakpoint hits.
   ///
   /// With this value, the breakpoint is removed within three hits.
   private static let budgetDivisorInDebt: Int = 8
-  /// The largest n for the random factor 4^n (`depth`) by which a run multiplies its allowance of breakpoint hits.
+  /// The largest n for the random factor 4^n by which a run multiplies the number of breakpoint hits that it may spend
+  /// on delaying threads.
   private static let deepestLevel: Int = 8
   /// The number of memory accesses and ordinary calls, in the functions that have run, up to which all of them get
   /// breakpoints.
@@ -72,7 +74,8 @@ struct SiteSearch {
     reached[ObjectIdentifier(table)]?.known.contains(offset) == true
   }
 
-  /// Notes that the function at an offset has been entered; returns false if it has run before.
+  /// Notes that a thread has entered the function at an offset in an executable or library; returns false if that
+  /// function has run before.
   mutating func reach(_ offset: Int, of table: SiteTable) -> Bool {
     let key: ObjectIdentifier = ObjectIdentifier(table)
     guard reached[key, default: ([], [])].known.insert(offset).inserted else { return false }

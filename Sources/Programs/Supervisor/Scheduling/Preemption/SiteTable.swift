@@ -25,7 +25,7 @@ struct Site: Sendable {
 ///
 /// A lock is a site where it is called, so each caller has a breakpoint and a count of its own.
 final class SiteTable: Sendable {
-  /// A site with the instruction that gets its breakpoint.
+  /// A point in the code at which a thread can be delayed, with the instruction that gets its breakpoint.
   typealias Placed = (site: Site, code: CodeFunction)
 
   /// The substrings by which a function's name marks it as a lock or another synchronization operation.
@@ -117,7 +117,8 @@ final class SiteTable: Sendable {
     return isForeign ? nil : known
   }
 
-  /// Every instruction of the file that may have a breakpoint, in no order.
+  /// The instructions of the executable or library that may have a breakpoint, in no order: function entries, and the
+  /// points found so far at which threads can be delayed.
   var instructions: [CodeFunction] { entries + decoded.withLock { $0.byOffset.values.map(\.code) } }
 
   func entry(at offset: Int) -> CodeFunction? { bodies[offset]?.entry }

@@ -40,8 +40,7 @@ final class SiteWatch {
   /// How many random functions get their used-up breakpoints back when a thread is created, since the new thread may
   /// race with any code that has run.
   private static let functionsPerBirth: Int = 32
-  /// How many hits beyond its limit a breakpoint may take before it is removed, while a goroutine is still being
-  /// delayed at it.
+  /// How many extra hits a breakpoint that is due for removal may take while a goroutine is still being delayed at it.
   private static let mostOverdraft: Int = 32
 
   private unowned let kernel: SimulatedKernel
@@ -103,8 +102,10 @@ final class SiteWatch {
     }
   }
 
-  /// Handles a thread's hit of the breakpoint at an offset in one of its executable or library files, and returns
-  /// whether it must wait there or may go on.
+  /// Handles a thread's hit of a breakpoint, and returns whether the thread is delayed there or may go on.
+  ///
+  /// `index` selects one of its process's executable or library files, and `offset` is the breakpoint's position in
+  /// that file.
   func hit(at offset: Int, inFile index: Int, by thread: TracedThread) -> Verdict {
     let process: TracedProcess = thread.process
     guard process.code[index].isWatched, let table = process.code[index].sites else {
@@ -139,10 +140,11 @@ final class SiteWatch {
     return .passes(keepsBreakpoint: false)
   }
 
-  /// Returns the code location to which a breakpoint hit is attributed: `site` itself, or for a library's lock function
-  /// a separate location for each caller.
+  /// Returns the code location to which a breakpoint hit is attributed: the breakpoint's own (`site`), or for a
+  /// library's lock function a separate location for each caller.
   ///
-  /// It is nil if the caller is unknown, or if the calling instruction can have a breakpoint of its own.
+  /// For such a function, it is nil if the caller is unknown, or if the calling instruction can have a breakpoint of
+  /// its own.
   private func called(_ site: Site, of table: SiteTable, by thread: TracedThread) -> Site? {
     guard table.entries.isEmpty, site.kind != .exit else { return site }
     guard let caller = thread.registers.returnAddress(reading: { thread.read(Pointer($0)) }),

@@ -32,12 +32,11 @@ struct Slowness {
   ///
   /// So such a run starves the first thread for certain. Other runs use a weight of 1.
   private static let eagerWeight: UInt64 = 3
-  /// The factor in the odds against picking an already running thread for starving, which keeps that rarer than picking
-  /// one at its start.
+  /// The factor that makes it rarer to pick a running thread to be starved of CPU than to pick a thread at its start.
   ///
-  /// Unless `isEager` is set, the node's nth time slice picks its thread with a chance of 1 in
-  /// `turnRarity * (n + turnOffset)`. That is about one starved thread in the first 150,000 slices, and one in seven
-  /// runs has one in its first 100.
+  /// In runs that pick running threads at all (not `isEager`), the node's nth time slice picks its thread with a chance
+  /// of 1 in `turnRarity * (n + turnOffset)`. That is about one starved thread in the first 150,000 slices, and one in
+  /// seven runs has one in its first 100.
   private static let turnRarity: UInt64 = 8
   /// The number of time slices on a simulated machine after which the chance of picking the next scheduled thread for
   /// starving has halved.
@@ -67,8 +66,8 @@ struct Slowness {
     isEager = seed / Self.seedOneIn % 4 < 2
   }
 
-  /// Stops starving threads before their time slices for the rest of the run; the one-off delays of new goroutines and
-  /// Python or Java threads go on.
+  /// Stops injecting delays before threads' time slices for the rest of the run; the one-off delays of new goroutines
+  /// and Python or Java threads go on.
   mutating func end() { left.threads = .zero }
 
   private func picks(start number: UInt64, by draw: Draw) -> Bool {

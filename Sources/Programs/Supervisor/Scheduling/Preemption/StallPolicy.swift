@@ -39,11 +39,12 @@ struct StallPolicy {
     /// The least n for the 2^n µs (256 µs) during which a place in the code blocks all arriving threads, so that
     /// several can gather there.
     static let leastOfGate: UInt64 = 8
-    /// The least n for the 2^n µs (2 ms) by which a restarted server is delayed, so that a fault has time to strike
-    /// before its recovery.
+    /// The shortest delay of a restarted server before its first instruction, as the n of 2^n µs (2 ms), so that a
+    /// fault can strike before its recovery.
     static let leastOfRestart: UInt64 = 11
-    /// The least n for the 2^n µs (4 ms) that a thread waits when its random priority is lowered, which exceeds the
-    /// usual wait of any priority.
+    /// The shortest delay of a thread that is demoted to the lowest scheduling priority, as the n of 2^n µs (4 ms).
+    ///
+    /// It exceeds the usual delay of a thread of any priority.
     static let leastOfDemotion: UInt64 = 12
   }
 
@@ -78,40 +79,45 @@ struct StallPolicy {
   ///
   /// At each lock, a thread of rank r waits 4^r µs, except that rank 0 never waits.
   private static let lowestRank: UInt64 = 5
-  /// The numerator of the chance that the `priorities` strategy demotes a thread at a lock to the lowest priority.
+  /// The numerator of the chance that a thread at a lock is demoted to the lowest priority, in runs that delay threads
+  /// by random priorities.
   ///
   /// The denominator is `demotionOffset` plus the number of breakpoint hits so far.
   private static let demotionWeight: UInt64 = 3
-  /// The number added to the count of breakpoint hits in the odds of demoting a thread to the lowest priority, so that
-  /// the chance starts at about 1 in 7.
+  /// The constant c in the chance, 3 in c + n, that a thread at a lock is demoted to the lowest priority after n
+  /// breakpoint hits.
+  ///
+  /// It makes that chance start at about 1 in 7.
   private static let demotionOffset: UInt64 = 20
   /// The number of breakpoint hits after which the chance of demoting a thread to the lowest priority stops falling, so
   /// that a long run still has demotions.
   private static let mostDemotionHits: UInt64 = 500
 
-  /// The odds, 1 in this number, that the first thread to reach a lock or store makes it block all threads for a while,
-  /// in the `gates` strategy.
+  /// The odds, 1 in this number, that a lock or store becomes a gate when a thread first reaches it: all threads that
+  /// arrive there then wait for a while.
   ///
-  /// That holds for a small program; see `sitesPerGateStep`.
+  /// That holds for a small program in the `gates` strategy; `sitesPerGateStep` makes gates rarer in a large one.
   private static let gateOneIn: Int = 4
-  /// The number of distinct breakpoints reached for each 1 that is added to the odds `gateOneIn`, so that large
-  /// programs are blocked less often and do not crawl.
+  /// The number of distinct breakpoints reached that adds 1 to n, where 1 in n is the chance that a breakpoint holds
+  /// back all arriving threads for a while.
+  ///
+  /// So large programs are blocked less often, and do not crawl.
   private static let sitesPerGateStep: Int = 32
-  /// The most that a program's size can add to `gateOneIn`, the odds against a breakpoint blocking all threads for a
-  /// while.
+  /// The most that a program's size can add to n, where 1 in n is the chance that a breakpoint holds back all arriving
+  /// threads for a while.
   private static let mostGateSteps: Int = 20
   /// How many times less likely the main thread is than others to make a breakpoint block all threads for a while,
   /// since it mostly starts the others.
   private static let firstThreadRarity: UInt64 = 2
-  /// The longest random extra wait of each thread when a breakpoint that blocked several lets them go, so that they
-  /// leave in a random order.
+  /// The longest random extra wait of each thread that was held back at a breakpoint until a common deadline, so that
+  /// such threads leave in a random order.
   private static let gateJitter: Nanoseconds = .microseconds(50)
 
-  /// The ratio of all virtual time to the time during which some thread may be delayed; beyond that share, delays are
-  /// cut to `briefStall`.
+  /// The limit on injected thread delays: they may cover 1 in this number of all virtual time, beyond which each is cut
+  /// very short.
   private static let timePerStalledTime: Int64 = 10
-  /// How much delay may be injected into threads beyond their long-term share of time (`timePerStalledTime`), so that a
-  /// short test can be delayed throughout.
+  /// How much delay may be injected into threads beyond the long-term limit of a tenth of virtual time, so that a short
+  /// test can be delayed throughout.
   private static let allowance: Nanoseconds = .milliseconds(200)
   /// The length to which a thread's delay is cut once delays have taken more than their share of time; it still changes
   /// the order of threads.
@@ -130,8 +136,8 @@ struct StallPolicy {
   private var hits: UInt64 = 0
   /// The virtual time at which the last of the thread delays granted so far ends.
   private var busyUntil: ProgramInstant = .start
-  /// The virtual time at which the thread delays granted so far will be back within their allowed share of all time, 1
-  /// in `timePerStalledTime`.
+  /// The virtual time at which the thread delays injected so far will be back within their limit of a tenth of all
+  /// time.
   private var paidAt: ProgramInstant = .start
 
   init(by draw: Draw) {

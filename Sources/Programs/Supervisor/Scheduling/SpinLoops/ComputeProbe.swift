@@ -10,20 +10,23 @@ struct ComputeProbe {
   /// The number of instructions between two clock readings from which `ThreadLoad` charges a thread its higher rate of
   /// virtual time.
   private static let heavyInstructions: Int = 200_000
-  /// The spacing of probes, which are slow: after one at n clock readings, the next is due at `backoff * n + leastGap`.
+  /// The spacing of the slow measurements by single-stepping: after one at a thread's nth clock reading, the next is
+  /// due after reading `backoff * n + leastGap`.
   private static let (backoff, leastGap): (Int64, Int64) = (4, 1_000)
   /// For how many of the thread's time slices a probe looks for a long computation, since one loop iteration may make
   /// several system calls close together.
   private static let turns: Int = 8
 
-  /// How many instructions the last probe counted between two calls, up to its limit.
+  /// The instructions that the thread executed between two system calls in the last measurement; counting stops at a
+  /// limit.
   private var instructions: Int = 0
   private var turnsLeft: Int = 0
   private var readings: Int64 = 0
-  /// The number of clock readings after which the next probe begins.
+  /// The thread's total of clock readings beyond which its computing is next measured by single-stepping.
   private var due: Int64 = 0
 
-  /// Whether a probe is under way, during which each reading of the clock must trap.
+  /// Whether the thread's computing is being measured by single-stepping, during which each of its clock readings must
+  /// trap.
   var isActive: Bool { turnsLeft > 0 }
 
   var isComputing: Bool { instructions >= Self.leastInstructions }

@@ -23,13 +23,16 @@ final class Interrupter: Sendable {
     var used: RawDuration = 0
   }
 
-  /// The real time between two calls of `look` by the watchdog's thread; shorter finds spin loops sooner, and wakes it
-  /// more often.
+  /// The real nanoseconds between two checks, by the watchdog thread, of whether the running thread is due to be
+  /// interrupted.
+  ///
+  /// A shorter interval finds spin loops sooner, and wakes the watchdog more often.
   static let interval: RawDuration = 4_000_000
 
   /// Each interruption comes after this many times the processor time of the last, so long computations see few.
   private static let backoff: Int64 = 4
-  /// The least gap, in multiples of `interval`, before an interruption that `interruptAgainSoon` brings forward.
+  /// The least processor time before a suspected spin loop is interrupted again, in multiples of the watchdog's polling
+  /// interval of 4 ms.
   private static let leastIntervalsBetween: Int64 = 8
 
   private let limit: RawDuration
@@ -40,7 +43,8 @@ final class Interrupter: Sendable {
   private let target: Atomic<Int> = Atomic(0)
   private let watch: Mutex<Watch> = Mutex(Watch())
 
-  /// Creates an interrupter whose last interruption comes when a thread has used `limit` of processor time.
+  /// Creates an interrupter that stops a computing thread at growing intervals, for the last time after `limit`
+  /// nanoseconds of processor time.
   init(limit: RawDuration) {
     self.limit = limit
   }
@@ -57,7 +61,7 @@ final class Interrupter: Sendable {
     phase.store(.running, ordering: .releasing)
   }
 
-  /// Notes that the resumed thread has stopped, and returns whether it was sent SIGSTOP meanwhile.
+  /// Notes that the program's running thread has stopped, and returns whether it was sent SIGSTOP since it was resumed.
   func end() -> Bool {
     while true {
       let seen: Phase = phase.load(ordering: .acquiring)
@@ -83,11 +87,12 @@ final class Interrupter: Sendable {
     }
   }
 
-  /// Leaves some processor time of the running thread out of what counts towards its next interruption.
+  /// Excludes `time` nanoseconds of the running thread's processor time from the total that triggers its next
+  /// interruption.
   func excuse(_ time: RawDuration) { watch.withLock { $0.start? += time } }
 
-  /// Sends SIGSTOP to the running thread if an interruption is due; the watchdog's thread calls this at each
-  /// `interval`.
+  /// Sends SIGSTOP to the running thread if it has computed long enough to be interrupted; the watchdog thread calls
+  /// this periodically.
   func look() {
     guard phase.load(ordering: .acquiring) == .running else { return }
     let (stretch, target) = (stretch.load(ordering: .relaxed), target.load(ordering: .relaxed))
@@ -108,9 +113,10 @@ final class Interrupter: Sendable {
     phase.store(isSame ? .signalled : .running, ordering: .releasing)
   }
 
-  /// Whether the running thread has computed long enough to be interrupted now.
+  /// Whether the running thread has computed long enough to be interrupted now; if so, it schedules the next
+  /// interruption in `watch`.
   ///
-  /// A thread that is only at work in the kernel is left alone, since a signal could cut its call short.
+  /// A thread that is only at work in the kernel is left alone, since a signal could cut its system call short.
   private func isDue(_ watch: inout Watch, process: pid_t) -> Bool {
     let (total, user) = (
       Self.time(of: process, isTotal: true), Self.time(of: process, isTotal: false)

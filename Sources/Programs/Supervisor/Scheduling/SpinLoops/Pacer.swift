@@ -16,7 +16,8 @@ struct Pacer {
   /// The number of failed attempts to single-step a Go thread into a goroutine after which the time between attempts
   /// doubles.
   private static let vainSearchesPerDoubling: Int = 8
-  /// The most times that the gap between attempts to single-step a Go thread into a goroutine doubles, to about 20 s.
+  /// The most doublings of the wait between failed attempts to single-step a thread out of Go's runtime into a
+  /// goroutine, which cap it at about 20 s.
   private static let mostDoublings: Int = 10
   /// An exclusive upper bound on system call numbers.
   private static let callNumberLimit: Int = 512

@@ -56,7 +56,8 @@ struct Preemptor {
   ///
   /// An interpreter's loop goes on after short waits for its lock or its compiler.
   private static let probation: Nanoseconds = .milliseconds(50)
-  /// The virtual time after which a thread's time slice ends at its next stop, so that timers are not late by more.
+  /// The virtual time after which a thread's time slice ends at its next ptrace stop, so that timers are not late by
+  /// more.
   private static let longestTurn: Nanoseconds = .milliseconds(100)
   /// The processor time that a thread must have used for each single step that a search for its spin loop may take.
   ///
@@ -75,7 +76,8 @@ struct Preemptor {
 
   /// Whether a thread that keeps running would keep a timer or another thread from acting, and so should be preempted.
   ///
-  /// A Maelstrom node has no reason to compute beyond the spin limit, so it is left to the watchdog then.
+  /// A Maelstrom node (a program that exchanges messages on stdin and stdout) has no reason to compute beyond the limit
+  /// on processor time between system calls, so it is left to the watchdog then.
   func starvesOthers(_ thread: TracedThread) -> Bool {
     (kernel.host != nil || thread.preemption.spent.count <= limits.spin)
       && kernel.table.mayAct(besides: thread)

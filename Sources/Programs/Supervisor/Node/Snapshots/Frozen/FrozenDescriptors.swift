@@ -50,8 +50,8 @@ struct FrozenDescriptors {
     tables.append(table)
   }
 
-  /// Adds those of the supervisor's own descriptors that belong to the node: duplicates, ends of pipes and files of its
-  /// disk.
+  /// Adds to the snapshot those of the supervisor's descriptors that refer to the node's files: duplicates, ends of
+  /// pipes and files of its disk.
   mutating func add(own numbers: [(number: Int32, inode: Inode)]) {
     for (number, inode) in numbers where indicesByInode[inode] != nil || paths[inode] != nil {
       let copy: Descriptor = Descriptor(owning: fcntl(number, F_DUPFD_CLOEXEC, 0))

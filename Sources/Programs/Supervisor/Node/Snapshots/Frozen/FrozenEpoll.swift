@@ -61,8 +61,9 @@ struct FrozenEpoll {
     try add(ready)
   }
 
-  /// Makes a one-shot interest fire so that it is disarmed; most files are writable, and an empty pipe gets a byte for
-  /// a moment.
+  /// Disarms an `EPOLLONESHOT` registration of a file by making it report an event.
+  ///
+  /// Most files do so at once, since they are writable; an empty pipe gets a byte for a moment.
   private func fire(_ file: Descriptor, in instance: Descriptor) throws(SnapshotObstacle) {
     guard takeEvents(of: instance).isEmpty else { return }
     var byte: UInt8 = 0

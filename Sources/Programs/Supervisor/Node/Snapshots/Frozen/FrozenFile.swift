@@ -24,10 +24,11 @@ final class FrozenFile {
   private static let wasOpened: Int32 = Architecture.largeFileFlag
 
   let inode: Inode
-  /// The first process that has the file open, and its descriptor there; nil if only the supervisor has it.
+  /// The first process that was found to have this file open, and its descriptor there; nil if only the supervisor has
+  /// it open.
   let holder: (process: FrozenProcess, number: Int32)?
   private(set) var kind: Kind
-  /// A duplicate of the original descriptor, which is kept only for as long as restoring needs it.
+  /// The supervisor's duplicate of a descriptor for the open file; nil once restoring the snapshot does not need it.
   private(set) var copy: Descriptor?
   private let flags: Int32
   private let offset: Int

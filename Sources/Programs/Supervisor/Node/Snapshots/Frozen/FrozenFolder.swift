@@ -19,7 +19,8 @@ struct FrozenFolder {
   }
 
   private let root: String
-  /// The real folder from which the entries are listed: the upper folder of an overlay, or else `root`.
+  /// The real folder whose entries the snapshot saves: an overlay mount's upper directory, or else the root of the
+  /// saved tree itself.
   private let upper: String
   private var entries: [Entry] = []
 

@@ -55,7 +55,7 @@ final class FrozenHost {
     }
   }
 
-  /// The supervisor's own descriptors that are opened anew when this node is restored.
+  /// The numbers of the supervisor's own descriptors that are reopened when this node is restored from the snapshot.
   var ownNumbers: [Int32] { descriptors.restoredNumbers }
 
   /// Freezes the node's processes and closes their files, after which only forks of them can run.

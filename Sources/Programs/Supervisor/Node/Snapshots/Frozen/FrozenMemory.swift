@@ -22,7 +22,10 @@ struct FrozenMemory {
   private var nameless: [Mapping] = []
   private var contents: [(address: Int, bytes: [UInt8])] = []
 
-  /// Reads a process's mappings; `seen` has those that another process's record already covers, and gets the new ones.
+  /// Reads a process's memory mappings for a snapshot.
+  ///
+  /// `seen` has the paths of privately mapped files that are already recorded and so are skipped; new ones are added to
+  /// it.
   init(of process: TracedProcess, in view: FileView, besides seen: inout Set<String>)
     throws(SnapshotObstacle)
   {

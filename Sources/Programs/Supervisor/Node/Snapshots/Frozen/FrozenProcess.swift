@@ -25,7 +25,9 @@ final class FrozenProcess {
   var segmentCount: Int { memory.segments.count }
   var segmentsOfNode: Int { Int(sharedObjects.last ?? 0) }
 
-  /// Checks that a process can be frozen and reads its state, without changing anything yet.
+  /// Checks that a process can be frozen for a snapshot and reads its state, without changing the process yet.
+  ///
+  /// `seen` collects the paths of privately mapped files, so that each is recorded for only one process.
   init(_ process: TracedProcess, of kernel: SimulatedKernel, besides seen: inout Set<String>)
     throws(SnapshotObstacle)
   {

@@ -29,13 +29,15 @@ struct FrozenTable {
   private static let batch: Int = 252
 
   private let owner: FrozenProcess
-  /// For each descriptor number: the index of its file among the node's, and its close-on-exec flag; nil if it is
-  /// closed.
+  /// The saved descriptor table: for each number, an index into the node's list of open files and the close-on-exec
+  /// flag; nil if it is closed.
   private var slots: [(file: Int, closesOnExec: Bool)?] = [nil, nil]
   /// The file locks to take again, each as an `fcntl` command with its `struct flock` in `range`, or a `flock`
   /// operation.
   private var locks: [(number: Int, command: Int32, range: [Int]?)] = []
-  /// The supervisor's end of the socket that carries the files; the process's end has the descriptor after all `slots`.
+  /// The supervisor's end of the Unix socket through which a restored process receives its open files.
+  ///
+  /// The process's end has the descriptor number `slots.count`, above all that are restored.
   private var channel: Descriptor?
 
   init(of owner: FrozenProcess) {

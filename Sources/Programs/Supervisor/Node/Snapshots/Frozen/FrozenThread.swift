@@ -50,7 +50,8 @@ struct FrozenThread {
     thread.signalMask = .max
   }
 
-  /// Saves what only the thread itself can ask the kernel for: its signal stack, `exitWord` and robust futex list.
+  /// Saves what only the thread itself can ask the kernel for: its signal stack, the address that is cleared at its
+  /// exit, and its robust futex list.
   mutating func question(by first: Injector) throws(SnapshotObstacle) {
     let inject: Injector = first.moved(to: thread.identifier)
     try SnapshotObstacle.unless(!vectors.contains([]), "the vector registers cannot be read")

@@ -72,7 +72,8 @@ struct Injector {
     return child
   }
 
-  /// Writes values into the process's `scratch` memory, as arguments of an injected call; returns their address there.
+  /// Writes the arguments of an injected system call into memory that the supervisor has mapped in the process, and
+  /// returns their address.
   func lend<Value: BitwiseCopyable>(_ values: [Value], at offset: Int = 0) -> Int {
     assert(scratch != 0, "freezing a process maps its scratch memory first")
     thread.write(all: values, to: Pointer(scratch + offset))

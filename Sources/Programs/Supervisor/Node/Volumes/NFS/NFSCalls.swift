@@ -60,8 +60,10 @@ struct NFSCalls: ServerCallHandler {
       file, on: host.nodeIndex, until: client.expiry(after: clock.now.raw))
   }
 
-  /// Makes this node the writer of some files that it is about to change, after which its cache has their newest
-  /// contents.
+  /// Prepares NFS files for a change by this node: it writes back other nodes' changes, and brings this node's cache up
+  /// to date.
+  ///
+  /// `withFolders` also flushes the files, and drops the cached look-ups in their folders.
   private func take(_ targets: [Target], withFolders: Bool) {
     for target in targets {
       guard let client = target.mount.client else { continue }

@@ -9,7 +9,8 @@ final class NFSRequest {
   fileprivate let number: Int
   fileprivate let operation: String
   fileprivate var due: RawInstant
-  /// The time until the request is sent again; it starts at TCP's least retransmission timeout, and doubles.
+  /// The nanoseconds until the request is sent again, which start at TCP's least retransmission timeout and double each
+  /// time.
   fileprivate var timeout: RawDuration = 200_000_000
   fileprivate(set) var isAnswered: Bool = false
 
@@ -26,14 +27,18 @@ final class NFSClient {
   private struct Pending { weak var request: NFSRequest? }
 
   private static let port: UInt16 = 700
-  /// The longest time between two tries, which bounds how late a client notices that its server is back.
+  /// The most nanoseconds between two transmissions of a request, which bounds how late a client notices that its
+  /// server is back.
   private static let longestTimeout: RawDuration = 3_200_000_000
   /// How many look-ups a client caches; the list is searched from end to end.
   private static let mostLookups: Int = 256
 
-  /// How many lifetimes a cached entry can have, each half the last; from 60 s they reach about Linux's least, 3 s.
+  /// The number of lifetimes from which a cache entry gets one at random: the mount's attribute timeout, its half, its
+  /// quarter and so on.
+  ///
+  /// From 60 s they reach about Linux's least, 3 s.
   private static let timeoutSizes: UInt64 = 6
-  /// How often a lease is renewed within its length, so that a few lost messages cost no lock.
+  /// How many times per lease period a client renews the lease on its locks, so that a few lost messages cost no lock.
   private static let renewalsPerLease: Int64 = 8
 
   let server: NFSServer

@@ -42,7 +42,8 @@ final class NFSCopies {
 
   private struct Copies {
     weak var file: DataFile?
-    /// The version that the server has, which counts only while the writer has unflushed changes.
+    /// The version of the file that the NFS server has, which matters only while the client that writes the file has
+    /// unflushed changes.
     var flushed: Version?
     var views: [View] = []
   }
@@ -50,7 +51,9 @@ final class NFSCopies {
   var now: RawInstant = 0
   /// The older versions of each file, by the file's number.
   private var all: [Int: Copies] = [:]
-  /// How many files were left after the last sweep for versions that nobody can see; the next comes at twice as many.
+  /// The number of files (at least 64) that were left after the last removal of versions that no client can see.
+  ///
+  /// The next removal comes when twice as many files are tracked.
   private var keptCount: Int = 64
 
   private static func pages(in range: Range<Int>) -> StrideTo<Int> {
@@ -59,8 +62,10 @@ final class NFSCopies {
     return stride(from: first, to: range.upperBound, by: FileBlocks.size)
   }
 
-  /// Saves a range of a file for the older versions, before its writer changes it; a new size reaches the server at
-  /// once.
+  /// Copies a byte range of a file, before a client overwrites it, into the older versions that the NFS server and
+  /// other clients still see.
+  ///
+  /// A change of size (`isResize`) reaches the server at once.
   func save(_ file: DataFile, _ range: Range<Int>, through copy: Descriptor, isResize: Bool) {
     var copies: Copies = all.removeValue(forKey: file.number) ?? Copies(file: file)
     let present: Version = Version(size: file.size, modified: file.modified)

@@ -10,7 +10,8 @@ final class NFSLocks {
     let node: Int
     var range: Range<Int>
     let isExclusive: Bool
-    /// The open file through which the lock was taken, which owns it unless `isOfProcess` is set.
+    /// The open file through which the lock was taken, which also owns the lock unless that is a POSIX record lock,
+    /// owned by a process.
     weak var open: DiskFile?
     weak var process: TracedProcess?
     let isOfProcess: Bool
