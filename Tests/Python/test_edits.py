@@ -85,6 +85,59 @@ def test_files_that_no_run_reads_may_change(lab, start):
     assert campaign.wait() == 0 and "8 runs" in output(lab), output(lab)
 
 
+def test_tests_that_read_the_results_are_told_to_move_them(lab):
+    text = lab.orrery("test --jobs 1 --runs 3 --results r.jsonl -- /bin/cat r.jsonl", 2)
+    assert "r.jsonl was changed" in text and "write it outside their folder" in text
+
+
+def test_a_listener_is_only_written_if_it_is_missing(lab):
+    line = "test --jobs 1 --runs 1 -- /bin/cat .orrery/test/listener.cjs"
+    listener = lab.folder / ".orrery/test/listener.cjs"
+    lab.orrery(line)
+    written = listener.stat().st_ctime_ns
+    lab.orrery(line)
+    assert listener.stat().st_ctime_ns == written
+    listener.unlink()
+    scenario, = lab.folder.glob(".orrery/test/*.json5")
+    lab.orrery(f"replay {scenario}@1 --allow-scenario")
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not shutil.which("cargo"), reason="needs Cargo")
+def test_a_second_command_leaves_the_programs_of_cargo_untouched(lab):
+    lab.write("Cargo.toml", '[package]\nname = "m"\nversion = "0.1.0"\nedition = "2021"\n')
+    lab.write("src/lib.rs", "#[test] fn good() {}\n")
+    variables = {name: os.environ[name] for name in ["PATH", "HOME", "CARGO_HOME", "RUSTUP_HOME"] if name in os.environ}
+    times = set()
+    for _ in range(2):
+        assert "1 always passes" in lab.orrery("test --jobs 1 --runs 1 -- cargo test --offline", **variables)
+        times |= {path.stat().st_ctime_ns for path in lab.folder.glob("target/debug/deps/m-*") if not path.suffix}
+    assert len(times) == 1
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not shutil.which("go"), reason="needs Go")
+def test_a_page_and_the_writes_of_a_native_check_leave_a_build_current(lab):
+    lab.write("go.mod", "module m\n")
+    lab.write("a_test.go", 'package a\nimport ("os"; "testing")\n'
+              'func TestA(t *testing.T) { os.WriteFile("state.db", []byte("new"), 0666); t.Fail() }\n')
+    lab.write("state.db", "old")
+    lab.write("template.html", "old")
+    variables = {"PATH": os.environ["PATH"], "GOCACHE": os.environ["GOCACHE"], "GOPATH": f"{lab.folder}/.go",
+                 "XDG_CACHE_HOME": f"{lab.folder}/.cache"}
+    for options in ["", "--native-check"]:
+        lab.orrery(f"test --runs 1 --seed 1 --jobs 1 --output page.html {options} -- go test .", 1, **variables)
+    assert (lab.folder / "state.db").read_text() == "new"
+    scenario, = lab.folder.glob(".orrery/test/*.json5")
+    replay = f"replay {scenario}@1 --allow-scenario --no-story"
+    lab.orrery(replay, 1, **variables)
+    lab.write("template.html", "new")
+    assert "template.html was changed" in lab.orrery(replay, 2, **variables)
+    for folder in ["builds", "stamps"]:
+        shutil.rmtree(lab.folder / ".orrery/test" / folder)
+    assert "/run was removed to build them" in lab.orrery(replay, 2, **variables)
+
+
 @pytest.mark.slow
 @pytest.mark.skipif(not shutil.which("go"), reason="needs Go")
 def test_a_stale_build_is_refused_with_the_command_that_rebuilds(lab):

@@ -167,6 +167,17 @@ def test_shards_merge_to_the_table_of_the_whole_campaign(lab):
     assert text.startswith("1 flaky, all known, 1 always passes (16 runs, 2 parts)") and "orrery test " in text
 
 
+def test_merge_names_the_date_of_a_shard_and_the_command_that_resumes_it(lab):
+    for part in 1, 2:
+        lab.orrery(f"test --jobs 1 --runs 2 --seed 1 --date 2027-03-0{part} --part {part}/2 --results {part}.jsonl"
+                   " -- /bin/true")
+    assert "--date 2027-03-02 and --date 2027-03-01" in lab.orrery("merge 1.jsonl 2.jsonl", 65)
+    lab.write("1.jsonl", (lab.folder / "1.jsonl").read_text().splitlines(keepends=True)[0])
+    line = lab.orrery("merge 1.jsonl", 65).rpartition(": orrery ")[2]
+    assert line == "test --date 2027-03-01 --results 1.jsonl --resume -- /bin/true"
+    assert "(1 run" in lab.orrery(line)
+
+
 def test_the_expected_time_follows_the_first_run(lab):
     lab.write("suite.sh", "true")
     text = lab.orrery("test --jobs 1 --runs 5 -- sh suite.sh", PATH=PATH)

@@ -39,7 +39,7 @@ extension CommandSpecification {
     example: "\(Program.name) test --runs 20 -- pytest tests/")
 
   /// The options that mean the same for `test` as for `fuzz`.
-  private static var optionsOfFuzz: [OptionSpecification] {
+  static var optionsOfFuzz: [OptionSpecification] {
     let names: [String] = [
       "part", "max-failures", "results", "out", "resume", "baseline", "fail-on", "junit", "sarif",
       "output",

@@ -44,6 +44,14 @@ enum FileClaims {
     claims.withLock { $0.append(Claim(path: location ?? path, role: role)) }
   }
 
+  /// Whether a file, under whatever name, has been claimed for a role.
+  static func isClaimed(_ path: String, as role: String) -> Bool {
+    guard let identity = identity(of: path) else { return false }
+    return claims.withLock { $0 }.contains {
+      $0.role == role && Self.identity(of: $0.path) == identity
+    }
+  }
+
   /// Equal for all names of a file, links included, and whether or not it exists yet; nil for a device.
   private static func identity(of path: String, links: Int = 0) -> String? {
     var status = stat()

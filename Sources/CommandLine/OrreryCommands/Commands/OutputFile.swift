@@ -58,6 +58,15 @@ enum OutputFile {
     }
   }
 
+  /// Whether the shell has redirected stdout or stderr to a file.
+  static func isStandardStream(_ file: stat) -> Bool {
+    [STDOUT_FILENO, STDERR_FILENO].contains { number in
+      var stream: stat = stat()
+      return fstat(number, &stream) == 0
+        && (stream.st_dev, stream.st_ino) == (file.st_dev, file.st_ino)
+    }
+  }
+
   private struct SystemFailure: Error, CustomStringConvertible {
     let code: Int32
     var description: String { SystemMessage.text(of: code) }

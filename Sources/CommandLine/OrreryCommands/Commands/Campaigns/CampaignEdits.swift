@@ -1,3 +1,4 @@
+import OrreryLinux
 import OrreryPlatform
 import Supervisor
 import Terminal
@@ -33,9 +34,16 @@ struct CampaignEdits {
   var omissions: [String] {
     guard let edit = watch?.found else { return [] }
     let name: Substring = edit.path.trimmingPrefix(FileManager.default.currentDirectoryPath + "/")
+    let isOwn: Bool =
+      FileClaims.isClaimed(edit.path, as: ResultsFile.role)
+      || FileTree.status(of: edit.path).map(OutputFile.isStandardStream) == true
+    let advice: String =
+      isOwn
+      ? "the tests read this output of the campaign, so write it outside their folder"
+      : "run the command again"
     return [
       "\(PrintableText(String(name))) was \(edit.kind.rawValue) during the campaign, which has therefore "
-        + "stopped without the runs that may have seen that; run the command again"
+        + "stopped without the runs that may have seen that; \(advice)"
     ]
   }
 }

@@ -138,6 +138,7 @@ struct CampaignHeader: Codable {
 
   /// The command that goes on with the campaign where a file of its results ends.
   func resumption(from path: String) -> String {
+    if let test { return test.text(adding: ["--results", CommandText.operand(path), "--resume"]) }
     let share = part == .all ? "" : " --part \(part)"
     return "\(command)\(share) --results \(ShellWord(CommandText.operand(path))) --resume"
   }

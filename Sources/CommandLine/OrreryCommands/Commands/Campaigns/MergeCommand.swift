@@ -2,6 +2,7 @@ import Exploration
 import OrreryPlatform
 import Reporting
 import Terminal
+import Text
 
 /// `orrery merge`: what the parts of a campaign found, as if one machine had made all runs.
 struct MergeCommand {
@@ -81,10 +82,18 @@ struct MergeCommand {
       guard part.header.isOfSameCampaign(as: parts[0].header),
         part.header.digests == parts[0].header.digests, part.limits.runs == parts[0].limits.runs
       else {
+        let options: [String] = [part, parts[0]].compactMap {
+          $0.header.test?.options.joined(separator: " ")
+        }
+        let ofTests: String =
+          Set(options).count > 1
+          ? "  so must these options of \(Program.name) test: \(PrintableText(options.joined(separator: " and ")))\n"
+          : ""
         throw CommandFailure(
           badInput:
             "\(part.path):1:1: error: this shard belongs to a different campaign than \(parts[0].path)\n"
-            + "  scenarios, their texts, seeds, limits and the number of parts must be the same\n")
+            + "  scenarios, their texts, seeds, limits and the number of parts must be the same\n"
+            + ofTests)
       }
       if let twin = parts[..<place].first(where: { $0.header.part == part.header.part }) {
         throw CommandFailure(

@@ -15,6 +15,8 @@ struct NativeCheck {
   private static let mostNames: Int = 3
 
   let command: NativeTestCommand
+  /// The scenario of the campaign.
+  let file: ScenarioFile
   let context: CommandContext
 
   /// Makes the native run if some test never passes, and withdraws the findings that the run does not bear out.
@@ -26,7 +28,12 @@ struct NativeCheck {
     let ofCommand: [CampaignResult.Group] = table.otherFindings.filter(\.example.isAboutTestProgram)
     let alwaysFails: Bool = table.runs > 0 && ofCommand.map(\.count).reduce(0, +) >= table.runs
     guard !suspects.isEmpty || alwaysFails, !Interrupt.isRequested else { return }
+    if let change = BuildStamp.staleness(of: file) {
+      return review.omissions.append(
+        "the tests have not run natively, since \(change) after the build; run the command again")
+    }
     let (passed, isSuccess): (Set<TestName>, Bool) = try run()
+    try BuildStamp.acceptWritesOfTests(in: file)
     let cleared: [TestTable.Test] = suspects.filter { test in
       // A native run that has failed as a whole may still have passed this test, but only its name can show that.
       passed.contains(test.tally.id) || test.tally.logName.map(passed.contains) == true
@@ -81,5 +88,5 @@ struct NativeCheck {
 
 extension Finding {
   /// Whether the test command itself has failed or hung, and not a server.
-  fileprivate var isAboutTestProgram: Bool { property == "test-passes" }
+  fileprivate var isAboutTestProgram: Bool { property == Self.testProperty }
 }

@@ -11,8 +11,9 @@ struct NativeTestCommand {
   let environment: EnvironmentChange
 
   init(words: [String]) {
-    let ofRunners: [String] = RunnerVariable.assignments(
-      of: RunnerCommands.variables, own: UserEnvironment.value)
+    let ofRunners: [String] = RunnerVariable.assignments(of: RunnerCommands.variables) {
+      UserEnvironment.value(of: $0) ?? StoredVariables.value(of: $0)
+    }
     (self.words, environment) = (words, EnvironmentChange(setting: ofRunners))
   }
 }

@@ -37,7 +37,8 @@ struct TestCampaign {
     campaign.review.bootShortages = []
     // After an edit, a native run would test other code.
     if context.arguments.isGiven(.nativeCheck), !campaign.servers.edits.hasFound {
-      try NativeCheck(command: native, context: context).apply(to: &campaign.review)
+      try NativeCheck(command: native, file: campaign.files[0], context: context).apply(
+        to: &campaign.review)
     }
     if context.options.wantsJSON || context.options.wantsPlain {
       try CampaignReporter(campaign).write()
@@ -55,15 +56,15 @@ struct TestCampaign {
     let isTimed: Bool = options.limits.seconds != nil
     let isDefault: Bool = !isTimed && options.limits.runs == nil
     let count: Int = options.limits.runs ?? (isTimed ? Self.unlimitedRuns : Self.defaultRuns)
-    if isDefault { options.reasonToStop = defaultReasonToStop }
-    options.forecast =
-      TestForecast(
-        of: options, runs: count,
-        stoppingAfter: isDefault ? (Self.defaultSeconds, Self.leastRuns) : nil
-      ).sentence
-    // Without a seed of its own, a resumed campaign keeps the range that it has recorded.
-    let hasRecord: Bool = options.resumes && options.resultsPath.map(ScenarioFile.isFile) == true
+    // Without a seed of its own, a resumed campaign keeps the range and the limits that it has recorded.
+    let hasRecord: Bool = try CampaignRunner.campaignToResume(options) != nil
     if options.seeds != nil || !hasRecord {
+      if isDefault { options.reasonToStop = defaultReasonToStop }
+      options.forecast =
+        TestForecast(
+          of: options, runs: count,
+          stoppingAfter: isDefault ? (Self.defaultSeconds, Self.leastRuns) : nil
+        ).sentence
       let first: UInt64 = firstSeed(given: options.seeds)
       options.seeds = .range(first...(first + min(UInt64(count - 1), .max - first)))
     }

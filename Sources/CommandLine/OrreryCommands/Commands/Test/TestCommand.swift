@@ -51,11 +51,9 @@ struct TestCommand {
   }
 
   private func refuseContradictions() throws(CommandFailure) {
-    let ofCampaigns: [String] = [
-      "runs", "for", "seed", "seed-from", "jobs", "native-check", "part", "max-failures", "results",
-      "out",
-      "resume", "baseline", "fail-on", "junit", "sarif", "output",
-    ]
+    let ofCampaigns: [String] =
+      ["runs", "for", "seed", "seed-from", "jobs", "native-check"]
+      + CommandSpecification.optionsOfFuzz.map(\.name)
     guard context.arguments[.replay] != nil,
       let rival = context.arguments.givenOptions.first(where: ofCampaigns.contains)
     else { return }

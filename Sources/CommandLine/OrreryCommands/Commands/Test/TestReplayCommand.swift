@@ -19,8 +19,12 @@ struct TestReplayCommand: Codable {
   /// The command for a seed; `test` names the failed test whose story it is to tell.
   func text(seed: UInt64, test: String? = nil) -> String {
     let choice: [String] = test.map { $0.hasPrefix("-") ? ["--test=" + $0] : ["--test", $0] } ?? []
-    let run: [String] = ["--replay", SeedText.format(seed)] + choice + ["--"]
-    return CommandText.line(["test"] + options + run, permissions: []) + " " + command
+    return text(adding: ["--replay", SeedText.format(seed)] + choice)
+  }
+
+  /// The command with further options of `orrery test`.
+  func text(adding more: [String]) -> String {
+    CommandText.line(["test"] + options + more + ["--"], permissions: []) + " " + command
   }
 
   /// The command that repeats the example of a finding, and names its test unless that is the run's first finding.

@@ -38,9 +38,9 @@ struct TestRunner {
       if wrapper.kind != .limit { launchers += wrapper.kind == .uv ? words : wrapper.words }
     }
     var named: [String] = command.innerNamingEveryTest(scripts: Self.packageScript)
-    if let start = ToxInstall.start(in: command.inner) {
+    if ToxInstall.accepts(command.inner) {
       named = try ToxInstall.command(
-        for: named, from: start + named.count - command.inner.count, behind: launchers,
+        for: named, behind: launchers,
         with: environment, in: context)
     }
     let built: [String]? = try built()

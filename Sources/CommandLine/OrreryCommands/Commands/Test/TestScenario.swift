@@ -2,6 +2,7 @@ import Terminal
 import Determinism
 import OrreryImport
 import OrreryLinux
+import OrreryPlatform
 import OrreryRunners
 import Scenarios
 import Text
@@ -71,9 +72,21 @@ struct TestScenario {
     let path: String =
       "\(Self.folder)/\(name)-\(Digest(of: Array(text.utf8)).description.prefix(8)).json5"
     try OutputFile.write(text, to: path)
-    for listener in Listener.mentioned(in: text) {
-      try OutputFile.write(listener.text, to: listener.path)
-    }
+    try Self.writeListeners(mentionedIn: text, to: "")
     return path
+  }
+
+  /// Writes the listeners that a command needs into a workspace, whose path is empty or ends in a slash.
+  ///
+  /// An unchanged file stays in place, since a campaign in another terminal would take a new one for an edit.
+  static func writeListeners(mentionedIn command: String, to workspace: String)
+    throws(CommandFailure)
+  {
+    for listener in Listener.mentioned(in: command)
+    where FileManager.default.contents(atPath: workspace + listener.path)
+      != Data(listener.text.utf8)
+    {
+      try OutputFile.write(listener.text, to: workspace + listener.path)
+    }
   }
 }

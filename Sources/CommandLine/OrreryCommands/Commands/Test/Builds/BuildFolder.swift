@@ -5,7 +5,7 @@ import OrreryPlatform
 
 /// Where the test programs of one command are kept; the path depends only on the command, since a run sees it.
 struct BuildFolder {
-  private static let root: String = ".orrery/test/builds"
+  static let root: String = ".orrery/test/builds"
   private static let mostKept: Int = 4
 
   let path: String

@@ -22,25 +22,35 @@ enum BuildSources {
     ".cpp", ".h", ".hpp", ".s", ".S", ".proto",
   ]
   private static let outputEndings: [String] = [".log", ".out", "~", ".pyc"]
-  private static let reportEndings: [String] = [".xml", ".sarif", ".jsonl"]
+  private static let reportEndings: [String] = [
+    ".xml", ".sarif", ".jsonl", ".pcap", ".pcapng", CapsuleFile.suffix,
+  ]
+  /// The security policy of Orrery's HTML pages, which tells them from a template that a program embeds.
+  private static let markOfPages: String =
+    "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'"
+
+  /// Whether a file's name is that of source code or of a manifest.
+  static func hasNameOfCode(_ path: String) -> Bool {
+    codeEndings.contains(where: path.hasSuffix)
+      || manifests.contains(String(path.split(separator: "/").last ?? ""))
+  }
 
   /// Whether a file is certainly part of a build, by its name or by a folder in which tools take every file.
   static func isCode(_ path: String) -> Bool {
-    let names: [Substring] = path.split(separator: "/")
-    return codeEndings.contains(where: path.hasSuffix)
-      || manifests.contains(String(names.last ?? ""))
-      || names.dropLast().contains { ["src", "Sources", "Tests"].contains($0) }
+    hasNameOfCode(path)
+      || path.split(separator: "/").dropLast().contains {
+        ["src", "Sources", "Tests"].contains($0)
+      }
   }
 
   /// Whether a file that is not code looks like a report, or like the target of a shell's redirection.
-  static func isOutput(_ path: String, with status: stat) -> Bool {
-    let isStream: Bool = [STDOUT_FILENO, STDERR_FILENO].contains { number in
-      var stream: stat = stat()
-      return fstat(number, &stream) == 0
-        && (stream.st_dev, stream.st_ino) == (status.st_dev, status.st_ino)
-    }
-    return !isCode(path)
-      && (status.st_size == 0 || isStream || reportEndings.contains(where: path.hasSuffix))
+  static func isOutput(_ path: String, of workspace: String, with status: stat) -> Bool {
+    guard !isCode(path) else { return false }
+    return status.st_size == 0 || OutputFile.isStandardStream(status)
+      || reportEndings.contains(where: path.hasSuffix)
+      || path.hasSuffix(".html")
+        && FileManager.default.contents(atPath: "\(workspace)/\(path)")?.contains(text: markOfPages)
+          == true
   }
 
   /// The path from a workspace to the outermost folder at or above it that has a manifest; empty or ending in a slash.

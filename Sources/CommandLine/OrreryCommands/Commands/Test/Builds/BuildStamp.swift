@@ -17,9 +17,7 @@ struct BuildStamp: Codable {
   /// The folder of the project, relative to the workspace.
   private let root: String
   /// The text of each source's `FileVersion`, by its path relative to the workspace.
-  private let sources: [String: String]
-  /// The results of the build that the scenario names; those of old builds are removed.
-  private let products: [String]
+  private var sources: [String: String]
   /// The command that has made the build.
   private let latest: TestReplayCommand
   /// The command of each scenario that uses the build, by the scenario's digest.
@@ -35,7 +33,7 @@ struct BuildStamp: Codable {
     let root: String = BuildSources.root(above: workspace)
     var sources: [String: String] = [:]
     for (path, status) in BuildSources.files(below: root, of: workspace)
-    where !BuildSources.isOutput(path, with: status) {
+    where !BuildSources.isOutput(path, of: workspace, with: status) {
       let version: FileVersion = FileVersion(status)
       // Such a file is being written by a program like `tee`.
       let isLog: Bool =
@@ -44,15 +42,33 @@ struct BuildStamp: Codable {
     }
     var replays: [String: TestReplayCommand] = read(for: file, in: workspace)?.replays ?? [:]
     replays[file.digest.description] = replay
-    let products: [String] = command(of: file).filter {
-      $0.hasPrefix(".orrery/") && ScenarioFile.isFile($0)
-    }
     let stamp: BuildStamp = BuildStamp(
-      root: root, sources: sources, products: products, latest: replay, replays: replays)
-    try OutputFile.write(StableJSON.line(stamp), to: "\(folder)/\(name(for: file))")
+      root: root, sources: sources, latest: replay, replays: replays)
+    try stamp.write(for: file)
+  }
+
+  /// Returns a clause about the file that makes a scenario's build stale; nil if it is current or has no stamp.
+  static func staleness(of file: ScenarioFile) -> String? {
+    guard let workspace = file.workspace else { return nil }
+    return read(for: file, in: workspace)?.change(in: workspace) ?? missingBuild(of: file)
+  }
+
+  /// Keeps a current build from going stale through what its tests have just written, in a run on the user's machine.
+  static func acceptWritesOfTests(in file: ScenarioFile) throws(CommandFailure) {
+    guard let workspace = file.workspace, var stamp = read(for: file, in: workspace) else { return }
+    let old: [String: String] = stamp.sources
+    // A change to source code is the user's, even now.
+    stamp.sources = old.filter { BuildSources.hasNameOfCode($0.key) }
+    for (path, status) in BuildSources.files(below: stamp.root, of: workspace)
+    where !BuildSources.hasNameOfCode(path) && (old[path] != nil || BuildSources.isCode(path)) {
+      stamp.sources[path] = FileVersion(status).text
+    }
+    try stamp.write(for: file)
   }
 
   /// Refuses a command that is allowed to run a scenario whose tests were built from other sources than the present.
+  ///
+  /// It also restores a missing listener, which a capsule lacks in a fresh checkout.
   static func refuseStaleBuilds(in context: CommandContext) throws(CommandFailure) {
     // The first has just built, and the second serves a command that has been checked.
     guard !["test", "worker"].contains(context.arguments.command.name) else { return }
@@ -66,16 +82,31 @@ struct BuildStamp: Codable {
       guard mentionsWorkspace(reference),
         let file = try? context.product.scenarioToInspect(reference),
         context.options.allowsScenario || ProgramPermission.allows(file),
-        let workspace = file.workspace,
-        let stamp = read(for: file, in: workspace), let change = stamp.change(in: workspace)
+        let workspace = file.workspace
       else { continue }
-      let replay: TestReplayCommand = stamp.replays[file.digest.description] ?? stamp.latest
-      let line: String = replay.text(seed: seed ?? file.scenario.capsule?.seed ?? 1)
+      try TestScenario.writeListeners(
+        mentionedIn: command(of: file).joined(separator: " "), to: workspace + "/")
+      guard let change = staleness(of: file) else { continue }
+      let replay: TestReplayCommand? = read(for: file, in: workspace).map {
+        $0.replays[file.digest.description] ?? $0.latest
+      }
+      let line: String? = replay?.text(seed: seed ?? file.scenario.capsule?.seed ?? 1)
+      let advice: String =
+        line.map {
+          "this command, in the tests' folder, builds them again and replays:\n  \(PrintableText($0))"
+        }
+        ?? "to build them, run \(Program.name) test in the tests' folder, with the same test command"
       throw CommandFailure(
-        "\(context.verb): the build of these tests is stale, since \(PrintableText(change))\n"
-          + "  this command, in the tests' folder, builds them again and replays:\n  \(PrintableText(line))\n",
+        "\(context.verb): the build of these tests is stale, since \(PrintableText(change))\n  \(advice)\n",
         code: .inconclusive)
     }
+  }
+
+  /// A clause about a result of the build that a scenario names and that is gone, as those of old builds are.
+  private static func missingBuild(of file: ScenarioFile) -> String? {
+    command(of: file).first {
+      $0.hasPrefix(BuildFolder.root + "/") && !ScenarioFile.isFile("\(file.workspace ?? ".")/\($0)")
+    }.map { "\($0) was removed" }
   }
 
   /// Whether a file may be a scenario with a workspace, which is far cheaper to tell than reading it as one.
@@ -101,7 +132,11 @@ struct BuildStamp: Codable {
     }
   }
 
-  /// A clause about the first file that makes the build stale; nil if the build is current.
+  private func write(for file: ScenarioFile) throws(CommandFailure) {
+    try OutputFile.write(StableJSON.line(self), to: "\(Self.folder)/\(Self.name(for: file))")
+  }
+
+  /// A clause about the first source that differs from its record; nil if none does.
   private func change(in workspace: String) -> String? {
     var unseen: [String: String] = sources
     for (path, status) in BuildSources.files(below: root, of: workspace) {
@@ -109,12 +144,11 @@ struct BuildStamp: Codable {
         if BuildSources.isCode(path) { return "\(path) was created" }
         continue
       }
-      if old != FileVersion(status).text, !BuildSources.isOutput(path, with: status) {
+      if old != FileVersion(status).text, !BuildSources.isOutput(path, of: workspace, with: status)
+      {
         return "\(path) was changed"
       }
     }
-    let missing: String? =
-      unseen.keys.min() ?? products.first { !ScenarioFile.isFile("\(workspace)/\($0)") }
-    return missing.map { "\($0) was removed" }
+    return unseen.keys.min().map { "\($0) was removed" }
   }
 }

@@ -48,7 +48,8 @@ enum CargoBuild {
     let version: [String] = try NativeBuild.run(
       Array(words[..<(start - 1)]) + ["-vV"], with: environment)
     let names: [String] = runnerVariables(forVersion: version, options: own)
-    return try RecordedTests.command(for: words, named: "cargo", with: environment) {
+    // Tests find the package's other programs beside their own.
+    return try RecordedTests.command(for: words, named: "cargo", with: environment, inPlace: true) {
       (recorder: String) throws(CommandFailure) in
       // The variables override the project's own runner; the setting serves a target that only a file names.
       let options: [String] =
@@ -58,8 +59,6 @@ enum CargoBuild {
         with: environment.followed(
           by: EnvironmentChange(setting: names.map { "\($0)=\(recorder)" })))
     } adjusting: { (launch: inout RecordedTests.Launch) in
-      // Tests find the package's other programs beside their own.
-      launch.staysInPlace = true
       launch.suite = suite(of: launch)
       launch.variables.removeAll { names.contains($0.variableName) }
       launch.arguments.removeAll { $0 == "--quiet" || $0 == "-q" }

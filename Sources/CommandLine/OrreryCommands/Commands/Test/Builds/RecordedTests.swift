@@ -12,11 +12,10 @@ enum RecordedTests {
     var arguments: [String]
     /// Those that the tool has set or changed, so none of the user's secrets.
     var variables: [String]
-    /// Whether it runs where the tool has put it, and not as a copy.
-    var staysInPlace: Bool = false
     /// The package or target whose tests the program holds, by a name that stays the same after a rebuild.
     var suite: String = ""
-    fileprivate let copy: String
+    /// The path of the recorder's copy; nil if the program runs where the tool has put it.
+    fileprivate let copy: String?
   }
 
   /// The shell commands that start one test program, with the names under which the script reports it.
@@ -31,11 +30,15 @@ enum RecordedTests {
     set -e
     record=${0%/*}/launch-$$
     mkdir "$record"
-    ln "$1" "$record/program" 2>/dev/null || cp "$1" "$record/program"
     printf '%s\0' "$(pwd -P)" "$@" >"$record/words"
     env -0 >"$record/variables"
 
     """#
+  /// The recorder's last line for a tool that removes its programs.
+  ///
+  /// A new link changes a file's ctime, which a campaign that uses a program in place would take for an edit.
+  private static let keeper: String =
+    #"ln "$1" "$record/program" 2>/dev/null || cp "$1" "$record/program""#
   /// Defines `ended CODE NAME`, which reports a program's end on a line of its own, and keeps the last failure's code.
   private static let preamble: String = #"""
     top=$PWD code=0
@@ -47,14 +50,17 @@ enum RecordedTests {
   private static let ofShell: [String] = ["_", "PWD", "OLDPWD", "SHLVL", "PATH"]
 
   /// The command that starts all programs in a fixed order; `build` gets the recorder's relative path.
+  ///
+  /// With `inPlace` the programs run where the tool has put them, and otherwise as copies.
   static func command(
     for words: [String], named runner: String, with environment: EnvironmentChange,
+    inPlace: Bool = false,
     build: (String) throws(CommandFailure) -> Void,
     adjusting adjust: (inout Launch) -> Void
   ) throws(CommandFailure) -> [String] {
     let folder: BuildFolder = try BuildFolder(of: environment.words + words, named: runner)
     defer { FileTree.remove(folder.scratch) }
-    try OutputFile.write(recorder, to: folder.scratch + "/record")
+    try OutputFile.write(recorder + (inPlace ? "" : keeper), to: folder.scratch + "/record")
     chmod(folder.scratch + "/record", 0o755)
     try build(folder.scratch + "/record")
     var steps: [Step] = []
@@ -105,9 +111,10 @@ enum RecordedTests {
         let key: String = entry.variableName
         return !ofShell.contains(key) && entry != environment.value(of: key).map { "\(key)=\($0)" }
       }
+      let copy: String = "\(scratch)/\(name)/program"
       return Launch(
         folder: words[0], program: words[1], arguments: Array(words[2...]),
-        variables: variables.sorted(), copy: "\(scratch)/\(name)/program")
+        variables: variables.sorted(), copy: MachinePath.isFile(copy) ? copy : nil)
     }
     return all.sorted { ($0.folder, $0.program) < ($1.folder, $1.program) }
   }
@@ -126,13 +133,15 @@ enum RecordedTests {
         badInput: "\(Program.name) test: a run cannot see \(launch.folder)\n"
           + "  start the command there, or in a folder above it\n")
     }
-    var program: String? = launch.staysInPlace ? spelling(of: launch.program) : nil
+    var program: String? = launch.copy == nil ? spelling(of: launch.program) : nil
     if program == nil {
       // Tests may expect the name that their tool gives a program, such as NAME.test.
       let name: String = "\(number)/\(launch.program.split(separator: "/").last ?? "")"
+      let target: String = "\(folder.draft)/\(name)"
       guard mkdir("\(folder.draft)/\(number)", 0o755) == 0,
-        rename(launch.copy, "\(folder.draft)/\(name)") == 0
-      else { throw BuildFolder.failure("\(folder.draft)/\(name)") }
+        launch.copy.map({ rename($0, target) == 0 })
+          ?? ((try? FileManager.default.copyItem(atPath: launch.program, toPath: target)) != nil)
+      else { throw BuildFolder.failure(target) }
       program = #""$top"/"# + NativeBuild.quoted("\(folder.path)/\(name)")
     }
     let spell: (String) -> String = CommandSecrets.current.scripted

@@ -14,23 +14,23 @@ enum ToxInstall {
   /// The options that would empty the environments again in every run.
   private static let recreations: [String] = ["-r", "--recreate"]
 
-  /// Where the arguments of tox begin, if the command makes it run tests; nil for any other command.
-  static func start(in words: [String]) -> Int? {
+  /// Whether a command makes tox run tests.
+  static func accepts(_ words: [String]) -> Bool {
     let name: Substring = words[0].split(separator: "/").last ?? ""
     let isModule: Bool = name.hasPrefix("python") && words.dropFirst().starts(with: ["-m", "tox"])
-    guard name == "tox" || isModule else { return nil }
+    guard name == "tox" || isModule else { return false }
     let start: Int = isModule ? 3 : 1
     let runsNoTests: Bool = zip(words[(start - 1)...], words[start...].prefix { $0 != "--" })
       .contains { withoutTests.contains($1) && !optionsWithValue.contains($0) }
-    return runsNoTests ? nil : start
+    return !runsNoTests
   }
 
   /// Installs, and returns the command that only runs the tests.
   static func command(
-    for words: [String], from start: Int, behind launchers: [String],
+    for words: [String], behind launchers: [String],
     with environment: EnvironmentChange, in context: CommandContext
   ) throws(CommandFailure) -> [String] {
-    let end: Int = words[start...].firstIndex(of: "--") ?? words.count
+    let end: Int = words.firstIndex(of: "--") ?? words.count
     NativeBuild.announce("installing the environments with tox", in: context)
     try NativeBuild.run(launchers + words[..<end] + ["--notest"] + words[end...], with: environment)
     let kept: [String] = words[..<end].filter { !recreations.contains($0) }
