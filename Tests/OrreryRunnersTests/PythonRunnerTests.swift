@@ -178,4 +178,12 @@ struct PythonRunnerTests {
     let words = command.split(separator: " ").map(String.init)
     #expect(RunnerCommands.namingEveryTest(in: words).joined(separator: " ") == expected)
   }
+
+  @Test func `a test that ends pytest with code 0 has not ended`() {
+    let log =
+      "=== test session starts ===¶a.py::test_a PASSED [ 33%]¶a.py::test_b ¶=== 1 passed in 0.01s ===¶"
+      + "!!!!!! _pytest.outcomes.Exit: bye !!!!!!"
+    #expect(
+      SuiteOutcome(reading: log).summary == ["a.py::test_a passed", "a.py::test_b unfinished"])
+  }
 }

@@ -92,4 +92,18 @@ import Testing
     #expect(
       WrappedCommand(["yarn", "yarn"]).innerNamingEveryTest { _ in nil } == ["yarn", "yarn"])
   }
+
+  @Test(arguments: [
+    ("GOFLAGS ?= -tags=x # slow", ["GOFLAGS=-count=1 -test.v=true -tags=x"]),
+    ("include more.mk", ["GOFLAGS=-count=1 -test.v=true -race"]),
+    ("export GOFLAGS?=-tags=$(TAGS)", ["-u", "GOFLAGS"]),
+    ("GOFLAGS ?= -tags x", ["-u", "GOFLAGS"]),
+    ("ifdef CI\nGOFLAGS ?= -race\nendif", ["-u", "GOFLAGS"]), ("GOFLAGS ?=\nOTHER ?= -x", []),
+  ])
+  func `the default that a makefile gives to a variable is kept`(text: String, words: [String]) {
+    let files = ["./sub/Makefile": text, "./sub/more.mk": "GOFLAGS ?= -race\ninclude more.mk"]
+    let defaults = MakeDefaults(of: ["make", "-C", "sub", "test"]) { files[$0] }
+    #expect(Array(defaults.wrapper { _ in nil }.words.dropFirst()) == words)
+    #expect(defaults.wrapper { _ in "-mine" }.words.isEmpty)
+  }
 }

@@ -155,6 +155,13 @@ def test_a_test_that_needs_docker_leaves_the_others_their_rates(lab):
     assert tests["adds"]["runs"]["passed"] == 2
 
 
+def test_a_known_failure_does_not_pass_an_undecided_test(lab):
+    script = """echo 1..2; echo 'not ok 1 - builds'; echo '# Cannot connect to the Docker daemon'
+        echo 'not ok 2 - adds'; exit 1"""
+    shell(lab, script, 1, "--runs 1 --seed 1 --results known.jsonl")
+    assert "1 undecided test" in shell(lab, script, 2, "--runs 1 --seed 1 --baseline known.jsonl --fail-on new")
+
+
 def test_shards_merge_to_the_table_of_the_whole_campaign(lab):
     script = """echo 1..2; echo 'ok 1 - a'
         case $ORRERY_SEED in *[0-7]) echo 'not ok 2 - b'; exit 1; esac; echo 'ok 2 - b'"""

@@ -147,6 +147,14 @@ def test_go_runs_its_tests_although_it_has_cached_results(lab, command):
     assert run_suite(lab, {}, command).outcomes == {"TestPlain": "passed"}
 
 
+@needs("go", "make")
+@pytest.mark.parametrize("options", ["", "-json"])
+def test_a_makefiles_default_chooses_the_tests_of_go(lab, options):
+    makefile = f"GOFLAGS ?= -tags=deep\ntest:\n\tgo test {options} $(GOFLAGS) ./... | cat\n"
+    answer = run_suite(lab, {**GO, "Makefile": makefile}, "make test")
+    assert answer.outcomes == {"TestPlain": "passed", "TestDeep": "failed"}
+
+
 @needs("go")
 def test_env_chooses_what_go_builds(lab):
     answer = run_suite(lab, GO, "env GOFLAGS=-tags=deep go test ./...")

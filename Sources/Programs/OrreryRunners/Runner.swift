@@ -58,7 +58,8 @@ enum Runners {
   /// If several runners read the same line outside any recognised run, the earliest in this list counts.
   static var all: [any Runner.Type] {
     [
-      ProgramScript.self, Pytest.self, Unittest.self, GoTest.self, CargoTest.self, Nextest.self,
+      ProgramScript.self, Pytest.self, Unittest.self, GoTest.self, GoEvents.self, CargoTest.self,
+      Nextest.self,
       GoogleTest.self, DotNetTest.self, Maven.self, Gradle.self, JUnitConsole.self, TAP.self,
       NodeTest.self, Jest.self, Vitest.self, RSpec.self, Mocha.self, PHPUnit.self, Prove.self,
       Minitest.self, TestUnit.self, ListenerOutput.self, CTest.self, XCTest.self, SwiftTesting.self,

@@ -1,3 +1,4 @@
+import Determinism
 package import ProtocolKit
 import Text
 
@@ -35,7 +36,8 @@ package struct SuiteOutcome {
     let reported: [TestResult] = reports.flatMap { $0.tests(excusing: excuses) }.combinedByName
     let mentions: (tests: [TestID], isGeneral: Bool) = log.failedTests(mentioning: excuses)
     var logged: [TestResults.Outcome] = log.outcomes
-    for index in logged.indices where mentions.tests.contains(logged[index].id) {
+    let excused: SortedMap<TestID, Bool> = SortedMap(setOf: mentions.tests)
+    for index in logged.indices where excused.contains(key: logged[index].id) {
       logged[index].result.status = .undecided
     }
     let totals: TestCount? = log.count

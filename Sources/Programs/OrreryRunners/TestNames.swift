@@ -66,8 +66,9 @@ struct TestNames {
 
   /// Whether Go's runner has reported the test.
   func isGoTest(_ id: TestID) -> Bool {
-    namesakes[id.name.clipped(to: Self.longestName)]?.first { $0.id == id }
-      .map { Runners.all[$0.runner] == GoTest.self } ?? false
+    guard let known = Self.find(id, among: namesakes[id.name.clipped(to: Self.longestName)] ?? [])
+    else { return false }
+    return Runners.all[known.runner].name == GoTest.name
   }
 
   /// The name and suite of a test, with the suite or a number as a distinguishing suffix if other tests have that name.

@@ -117,18 +117,25 @@ package struct TestResults {
   /// The failed tests whose own output has one of some phrases, and whether a phrase stands apart from any test.
   ///
   /// A line belongs to the test that was last mentioned, if that has begun or failed. After a pass or a skip it
-  /// belongs to the next test, which has printed it before its result.
+  /// belongs to the next test, which has printed it before its result. The reason for a skip and a section about
+  /// other tests excuse no failure.
   func failedTests(mentioning phrases: [String]) -> (tests: [TestID], isGeneral: Bool) {
     let mentions: [Attribution.Reading] = readings.filter { $0.event.test != nil }
     var found: (tests: [TestID], isGeneral: Bool) = ([], false)
-    var next: Int = 0
-    for (index, text) in log.lines.enumerated() where phrases.contains(where: text.has) {
+    let skips: SortedMap<Int, Bool> = SortedMap(
+      setOf: readings.filter { $0.event.status == .skipped }.map(\.line))
+    var (next, endOfReports): (Int, Int) = (0, 0)
+    for (index, text) in log.lines.enumerated() where !phrases.isEmpty {
       let line: Int = log.droppedLines + index + 1
+      if Pytest.endsReportsOfFailures(text) { endOfReports = line }
+      guard phrases.contains(where: text.has), !skips.contains(key: line) else { continue }
       while next < mentions.count, mentions[next].line <= line { next += 1 }
       let previous: Attribution.Reading? = mentions[..<next].last
+      if let previous, previous.line < endOfReports { continue }
       let hasEnded: Bool = previous?.event.status.map { !$0.isFailure } ?? false
-      let owner: Attribution.Reading? =
-        previous == nil || hasEnded && previous?.line != line ? mentions[next...].first : previous
+      let isOfNext: Bool = previous == nil || hasEnded && previous?.line != line
+      let owner: Attribution.Reading? = isOfNext ? mentions[next...].first : previous
+      if isOfNext, owner?.event.followsOtherTests(afterResult: hasEnded) == true { continue }
       guard let test = owner?.event.test else {
         found.isGeneral = true
         continue
@@ -143,16 +150,19 @@ package struct TestResults {
   private func parents(failingOnlyWith tests: [TestID]) -> [TestID] {
     guard tests.contains(where: { $0.name.has("/") }) else { return [] }
     let failed: [TestID] = Array(failureLines.keys)
-    var all: [TestID] = tests
+    var excused: SortedMap<TestID, Bool> = SortedMap(setOf: tests)
+    var parents: [TestID] = []
     // Subtests sort after their parent, so in reverse order they are settled first.
     for index in failed.indices.reversed() where names.isGoTest(failed[index]) {
       let subtests: [TestID] = failed[(index + 1)...].prefix {
         $0.name.hasPrefix(failed[index].name)
       }
       .filter { GoTest.isSubtest($0, of: failed[index]) }
-      if !subtests.isEmpty, subtests.allSatisfy(all.contains) { all.append(failed[index]) }
+      guard !subtests.isEmpty, subtests.allSatisfy(excused.contains(key:)) else { continue }
+      excused[failed[index]] = true
+      parents.append(failed[index])
     }
-    return Array(all.dropFirst(tests.count))
+    return parents
   }
 
   private static func failureLines(in readings: [Attribution.Reading]) -> SortedMap<TestID, [Int]> {
@@ -231,6 +241,19 @@ package struct TestResults {
       ofFailureAt: lines[id] ?? [], among: Array(lines.values.joined()),
       hasSecondSign: Pytest.signsTwice(for: test))
     return Failure(test: test, assertion: assertion, span: span)
+  }
+}
+
+extension TestEvent {
+  /// Whether the event is in the reports after all tests, so that the lines before it may be any test's.
+  ///
+  /// An error before any result is one of the collection, whose report names no test.
+  fileprivate func followsOtherTests(afterResult: Bool) -> Bool {
+    switch self {
+    case .reportBegan: true
+    case .failed(_, .bySign(let sign)): afterResult || sign == "F"
+    default: false
+    }
   }
 }
 

@@ -62,6 +62,8 @@ struct CargoTest: Runner {
       let isTest: Bool = name != "main" && !name.hasPrefix("<")
       if text.hasSuffix(Self.overflow), isTest { suspects.append((test, line.number, true)) }
       transcript.emit(.reportBegan(test))
+    } else if isInReports, scope > 0, let name = text.following("---- ")?.before(" stdout ----") {
+      transcript.emit(.began(TestID(name: name, scope: scope)))
     } else if !isInReports {
       read(progress: line, into: &transcript)
     }
@@ -78,10 +80,9 @@ struct CargoTest: Runner {
     else { return }
     settleFailures(in: &transcript)
     // The program has listed every test that failed, so the others have passed.
-    for (test, line, _) in begun where count.failed == listed.count {
-      if !listed.contains(where: { $0.name == test.name }) {
-        transcript.emit(.passed(test), at: line)
-      }
+    let names: SortedMap<String, Bool> = SortedMap(setOf: listed.map(\.name))
+    for (test, line, _) in begun where count.failed == listed.count && names[test.name] == nil {
+      transcript.emit(.passed(test), at: line)
     }
     transcript.emit(.totals(count))
     transcript.endRun()
@@ -203,15 +204,17 @@ struct CargoTest: Runner {
     guard !listed.isEmpty else { return }
     let start: Int = max(scope, transcript.lineAfterPreviousRun)
     // A documentation test has its mode after the name, as in `src/lib.rs - f (line 3) - compile fail`.
-    let isListed = { (test: TestID?, name: String) -> Bool in
-      test?.name == name || test?.name.hasPrefix(name + " - ") == true
+    let spellings = { (entry: Transcript.Entry) -> [String] in
+      guard entry.event.isFailure, let name = entry.event.test?.name else { return [] }
+      return [name] + name.ranges(of: " - ").map { String(name[..<$0.lowerBound]) }
     }
+    let names: SortedMap<String, Bool> = SortedMap(setOf: listed.map(\.name))
     transcript.withdraw(since: start) { entry in
-      entry.event.isFailure && !listed.contains { isListed(entry.event.test, $0.name) }
+      entry.event.isFailure && !spellings(entry).contains(where: names.contains(key:))
     }
-    let failed: [TestID?] = transcript.entries(since: start).filter(\.event.isFailure)
-      .map(\.event.test)
-    for (name, line) in listed where !failed.contains(where: { isListed($0, name) }) {
+    let failed: SortedMap<String, Bool> = SortedMap(
+      setOf: transcript.entries(since: start).flatMap(spellings))
+    for (name, line) in listed where !failed.contains(key: name) {
       transcript.emit(.failed(TestID(name: name, scope: scope), .unknown), at: line)
     }
   }

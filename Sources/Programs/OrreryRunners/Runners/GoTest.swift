@@ -38,6 +38,7 @@ struct GoTest: Runner {
   private var margin: Int?
 
   mutating func read(_ line: OutputLine, into transcript: inout Transcript) {
+    guard !GoEvents.isEvent(line) else { return }
     let text: String = line.text
     let isAtMargin: Bool = line.indentation <= margin ?? line.indentation
     if let suite = ProgramScript.suite(in: line, builtBy: "go") {
@@ -50,7 +51,7 @@ struct GoTest: Runner {
     } else if let name = text.following("=== RUN ")?.trimmed, isAtMargin {
       announce(name, in: line, into: &transcript)
     } else if text.hasPrefix("=== "), isAtMargin {
-      read(switch: line)
+      read(switch: line, into: &transcript)
     } else if let (verdict, name) = Self.result(in: text) {
       guard isOwn(resultOf: name, in: line, isAtMargin: isAtMargin) else { return }
       read(verdict, of: name, in: line, into: &transcript)
@@ -77,6 +78,9 @@ struct GoTest: Runner {
     }
   }
 
+  /// The last message that a test of the current program has logged; nil if it has logged none.
+  func lastMessage(of name: String) -> String? { announcement(of: name)?.message }
+
   private mutating func announce(
     _ name: String, in line: OutputLine, into transcript: inout Transcript
   ) {
@@ -93,14 +97,14 @@ struct GoTest: Runner {
   }
 
   /// Reads `=== PAUSE`, `=== CONT` or `=== NAME`; before Go 1.20, `CONT` also marked whose messages follow.
-  private mutating func read(switch line: OutputLine) {
+  private mutating func read(switch line: OutputLine, into transcript: inout Transcript) {
     let words: [Substring] = line.text.split(separator: " ")
     guard let scope, words.count == 3, let known = announcement(of: String(words[2])) else {
       return
     }
     let test: TestID = TestID(name: String(words[2]), scope: scope)
     speaker = test.name
-    if words[1] == "PAUSE" { activity.pause(test) }
+    if words[1] == "PAUSE" { activity.pause(test) } else { transcript.emit(.began(test)) }
     if words[1] == "CONT", known.isPaused { activity.resume((test, line.number)) }
     announced[test.name]?.isPaused = words[1] == "PAUSE"
   }

@@ -85,6 +85,13 @@ extension Pytest {
     text.hasPrefix("---") && text.has(" Captured ")
   }
 
+  /// Whether a line is the rule above a section that is about tests which have not failed, or about all tests.
+  static func endsReportsOfFailures(_ text: String) -> Bool {
+    text.hasPrefix("===")
+      && ["= warnings summary ", "= PASSES =", "= XFAILURES =", "= XPASSES ="].contains(
+        where: text.has)
+  }
+
   /// The title in a line such as `___ Shop.test_pay ___`; nil for any other line.
   static func title(in text: String) -> String? {
     guard text.hasPrefix("_"), text.hasSuffix("_"), !text.hasPrefix("_ _"),

@@ -47,6 +47,8 @@ struct PytestSession {
   private var teardownTitles: [String] = []
   /// The number of files that were skipped as a whole.
   private var skippedFiles: Int = 0
+  /// Whether `pytest.exit` or an interrupt has ended the run, which prints its totals nevertheless.
+  private var isInterrupted: Bool = false
   /// For each test function that the plugin `flaky` has tried again, whether it passed in the end.
   private var retriedFunctions: SortedMap<String, Bool> = SortedMap()
 
@@ -59,10 +61,14 @@ struct PytestSession {
 
   mutating func read(totals line: OutputLine) { (hasSummary, totals) = (true, line) }
 
-  /// Reads a line that may be about the collection, or part of the report of `flaky`.
+  /// Reads a line that may be about the collection or an early end, or part of the report of `flaky`.
   mutating func read(remark line: OutputLine) {
     if progress.attempts.isEmpty, line.words.prefix(2).contains("collected") {
       skippedFiles = line.sum(before: ["skipped"])
+    } else if line.text.hasPrefix("!"),
+      [".Exit", "KeyboardInterrupt"].contains(where: line.text.has)
+    {
+      isInterrupted = true
     } else if let name = line.text.before(" failed ("), line.text.has(" runs remaining out of ") {
       retriedFunctions[name] = true
     } else if let name = line.text.before(" failed; it passed ") {
@@ -116,7 +122,16 @@ struct PytestSession {
       .map {
         Transcript.Entry(line: $0.line, event: .skipped(TestID(name: $0.file), reason: $0.reason))
       }
-    return outcomes + files + [Transcript.Entry(line: totals.number, event: .totals(count))]
+    // An end before any result leaves an empty suite, and is no fault of the first test.
+    return outcomes + files + (isInterrupted && count.ran > 0 ? unfinished : [])
+      + [Transcript.Entry(line: totals.number, event: .totals(count))]
+  }
+
+  /// The events of the tests that have begun and have no result.
+  private var unfinished: [Transcript.Entry] {
+    progress.unfinished.map {
+      Transcript.Entry(line: $0.line, event: .unfinished(TestID(name: $0.name)))
+    }
   }
 
   /// The records of all named tests, in the order of their names.
@@ -201,9 +216,7 @@ struct PytestSession {
   /// The events of a run without totals, if that is because its program has crashed, exited or hung.
   private func death(after outcomes: [Transcript.Entry]) -> [Transcript.Entry] {
     guard !hasSummary, !progress.isClosed, let last = progress.attempts.last else { return [] }
-    var blamed: [Transcript.Entry] = progress.unfinished.map {
-      Transcript.Entry(line: $0.line, event: .unfinished(TestID(name: $0.name)))
-    }
+    var blamed: [Transcript.Entry] = unfinished
     // After a result, the program has died in a teardown. Without a banner there would be no totals either.
     if blamed.isEmpty, hasBanner {
       blamed = [Transcript.Entry(line: start, event: .unfinished(.unnamed(at: start)))]

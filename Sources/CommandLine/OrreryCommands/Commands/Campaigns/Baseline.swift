@@ -1,5 +1,6 @@
 import Exploration
 import OrreryPlatform
+import ProtocolKit
 import Reporting
 import Scenarios
 import Supervisor
@@ -81,7 +82,12 @@ struct Baseline {
       .filter { rules.contains($0.name) }.map(\.unknown)
     let undecided: Int = doubts.reduce(result.unknown.count, max)
     let runs: String = TextLayout.counted(undecided, noun: "undecided run")
-    return (undecided > 0 ? ["a new finding may hide in \(runs)"] : [])
+    // A run with a known failure has a verdict, although some of its tests may have none.
+    let tests: Int = result.judged.flatMap { $0.tally?.tests ?? [] }
+      .count { $0.runs(with: .undecided) > 0 }
+    let hiding: String? =
+      undecided > 0 ? runs : tests > 0 ? TextLayout.counted(tests, noun: "undecided test") : nil
+    return (hiding.map { ["a new finding may hide in \($0)"] } ?? [])
       + unfinished.map {
         "known findings cut short every run of \($0.scenario)"
       }

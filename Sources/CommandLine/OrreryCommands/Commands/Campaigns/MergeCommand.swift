@@ -43,7 +43,8 @@ struct MergeCommand {
     for omission in review.omissions { StandardError.write(omission + "\n") }
     let isTolerated: Bool = !result.groups.isEmpty && !policy.isBroken(by: result, since: baseline)
     return .worst([
-      isTolerated ? .clean : RunCommand.code(of: result.verdict),
+      isTolerated
+        ? (review.isInconclusive ? .inconclusive : .clean) : RunCommand.code(of: result.verdict),
       review.omissions.isEmpty ? .clean : .inconclusive,
     ])
   }

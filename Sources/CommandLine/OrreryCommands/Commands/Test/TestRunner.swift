@@ -43,11 +43,28 @@ struct TestRunner {
         for: named, behind: launchers,
         with: environment, in: context)
     }
+    named = wordsKeepingDefaultsOfMake() + named
     let built: [String]? = try built()
     return Prepared(
       simulated: wrappers + (built ?? named),
       native: NativeTestCommand(words: wrappers + named),
       isBuilt: built != nil && built != command.inner)
+  }
+
+  /// The words that keep a makefile's defaults for the runners' variables, which may choose the tests.
+  private func wordsKeepingDefaultsOfMake() -> [String] {
+    let defaults: MakeDefaults = MakeDefaults(of: command.inner) { path in
+      guard MachinePath.isFile(path) else { return nil }
+      return FileManager.default.contents(atPath: path).map { String(decoding: $0, as: UTF8.self) }
+    }
+    let change: EnvironmentChange = command.environment.map(environment.followed) ?? environment
+    let (words, unset): ([String], [String]) = defaults.wrapper { change.value(of: $0) }
+    for name in unset {
+      NativeBuild.announce(
+        "\(name) is left to the makefile, so tests may be cached or unnamed; set it to choose its value",
+        in: context)
+    }
+    return words
   }
 
   /// Builds the tests, and returns the command that only runs them; nil if Orrery cannot build for this command.
