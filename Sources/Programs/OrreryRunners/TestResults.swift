@@ -247,11 +247,11 @@ package struct TestResults {
 extension TestEvent {
   /// Whether the event is in the reports after all tests, so that the lines before it may be any test's.
   ///
-  /// An error before any result is one of the collection, whose report names no test.
+  /// A failure in a summary without earlier results may be one of the collection, whose report names no test.
   fileprivate func followsOtherTests(afterResult: Bool) -> Bool {
     switch self {
     case .reportBegan: true
-    case .failed(_, .bySign(let sign)): afterResult || sign == "F"
+    case .failed(_, .bySign): afterResult
     default: false
     }
   }
