@@ -133,6 +133,12 @@ def test_failures_without_names_are_no_passes_and_no_known_failure_hides_them(la
     assert text.startswith("1 failed, 2 failed without names, 1 new, 2 passed")
 
 
+def test_a_known_crash_in_every_run_does_not_pass_the_tests_behind_it(lab):
+    script = "echo '=== RUN   TestDies'; exit 1"
+    shell(lab, script, 1, "--runs 1 --seed 1 --results known.jsonl")
+    assert "cut short every run" in shell(lab, script, 2, "--runs 1 --seed 1 --baseline known.jsonl --fail-on new")
+
+
 def test_a_failure_behind_exit_code_0_is_a_finding_only_if_the_totals_bear_it_out(lab):
     shell(lab, "echo 'FAILED t.py::test_a - no'; echo '1 failed, 2 passed in 0.10s'", 1)
     shell(lab, "echo '<testcase name=\"a\"><failure/></testcase>' >fixture.xml; echo '3 passed in 0.10s'", 2)

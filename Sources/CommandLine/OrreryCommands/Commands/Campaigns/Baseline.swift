@@ -1,6 +1,7 @@
 import Exploration
 import OrreryPlatform
 import ProtocolKit
+import ProtocolKit
 import Reporting
 import Scenarios
 import Supervisor
@@ -72,7 +73,8 @@ struct Baseline {
     ]
     let unfinished: [CampaignResult.Judged] = result.judged.filter { judged in
       let cut: [CampaignResult.Group] = result.groups.filter {
-        $0.scenario == judged.scenario && fatal.contains($0.example.property)
+        $0.scenario == judged.scenario
+          && (fatal.contains($0.example.property) || $0.example.endsTestProgram)
       }
       return cut.map(\.count).reduce(0, +) >= judged.tally?.runs ?? .max
     }
@@ -119,6 +121,13 @@ struct Baseline {
     StandardError.write(
       "\(Program.name): a finding of \(path) that was not seen again need not be fixed\n  \(clause)\n"
     )
+  }
+}
+
+extension Finding {
+  /// Whether a test program crashed or hung in a test, and so did not reach the later ones.
+  fileprivate var endsTestProgram: Bool {
+    subject?.test?.status == .unfinished || subject?.interruptedTests != nil
   }
 }
 
