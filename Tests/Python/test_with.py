@@ -210,7 +210,7 @@ def test_faults_in_servers_that_no_test_uses_are_no_pass(project, options, answe
 def test_tests_are_not_blamed_for_a_missing_docker(project, line):
     project.write("suite", f"echo '{line}'; echo FAILED a.py::test_a; exit 1")
     output = project.orrery("test --runs 1 --jobs 1 -- sh suite", 2)
-    assert "Testcontainers" in output and "--with" in output and "test_a" not in output
+    assert "Testcontainers" in output and "--with" in output and "fails " not in output
 
 
 def test_a_refusal_at_a_usual_port_names_the_option(project):
