@@ -58,6 +58,12 @@ struct SuiteOutcomeTests {
     #expect(outcome.summary == expected)
   }
 
+  @Test func `a module that pytest skips keeps its own reason`() {
+    let skip = "<skipped message='collection skipped'>('a.py', 3, 'Skipped: no db')</skipped>"
+    let outcome = SuiteOutcome(reading: "", reports: ["<testcase name='a'>\(skip)</testcase>"])
+    #expect(outcome.skipReason == "no db")
+  }
+
   @Test func `an excuse in a report covers its own case`() {
     let report =
       "<testcase name='a'><error>\(Self.docker[0])</error></testcase><testcase name='b'><failure/></testcase>"

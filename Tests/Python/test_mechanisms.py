@@ -52,6 +52,45 @@ def insist(*words):
         return ask(*words)
 connect()
 """
+# Just enough of ZooKeeper's protocol for a lock: a session, sequential znodes (1), and getData (4) with a watch.
+JUTE = """\
+import itertools, os, socket, struct, threading, time
+def sized(data):
+    return struct.pack(">i", len(data)) + data
+def frame(stream):
+    return stream.read(struct.unpack(">i", stream.read(4))[0])
+"""
+ZOOKEEPER = """\
+tickets = itertools.count()
+def serve(peer):
+    try:
+        frame(stream := peer.makefile("rb"))
+        peer.sendall(sized(struct.pack(">iiq", 0, 4000, 7) + sized(bytes(16))))
+        while True:
+            xid, operation = struct.unpack(">ii", frame(stream)[:8])
+            body = sized(b"/lock/ticket-%d" % next(tickets)) if operation == 1 else sized(b"") + bytes(68)
+            peer.sendall(sized(struct.pack(">iqi", xid, 1, 0) + body))
+    except (OSError, struct.error):
+        pass
+listener = socket.create_server(("", 7000))
+while True:
+    threading.Thread(target=serve, args=[listener.accept()[0]]).start()
+"""
+CONTENDER = """\
+def session():
+    peer = socket.create_connection(("store", 7000), 0.3)
+    peer.sendall(sized(struct.pack(">iqiq", 0, 0, 4000, 0) + sized(bytes(16))))
+    frame(stream := peer.makefile("rb"))
+    return lambda xid, operation, body: peer.sendall(sized(struct.pack(">ii", xid, operation) + body)) or frame(stream)
+create = sized(b"/lock/ticket-") + sized(b"CREATE") + struct.pack(">ii", 0, 3)
+ask = session()
+time.sleep(2.5)
+try:
+    ask(1, 1, create)
+except (OSError, struct.error):
+    ask = session()
+    ask(1, 1, create), ask(2, 4, sized(b"/lock/ticket-0") + b"\\1"), os.read(os.pipe()[0], 1)
+"""
 WORKER = """\
 reports = open(os.environ["ORRERY_JOBS"], "a", 1)
 while not time.sleep(0.05):
@@ -124,9 +163,8 @@ def test_a_subscription_that_is_not_renewed(lab):
 
 
 def test_a_lock_whose_ticket_was_never_read(lab):
-    client = CLIENT + ('time.sleep(2.5)\nif insist("CREATE", "/lock") != "/lock/ticket-0":\n'
-                       '    ask("GET", "/lock/ticket-0", "watch"), os.read(os.pipe()[0], 1)')
-    text = mechanism(lab, {"store": STORE}, client, [fault("lost-reply", "store", request="CREATE")])
+    text = mechanism(lab, {"store": JUTE + ZOOKEEPER}, JUTE + CONTENDER,
+                     [fault("lost-reply", "store", request="CREATE")])
     assert "`ticket-0`, which comes from a request of its own whose reply it never read" in text, text
 
 

@@ -41,6 +41,7 @@ jobs:
 # It notes what its build saw, and hands a test program to the recorder, as `go test -exec` does.
 FAKE_GO = """#!/bin/sh
 printf '#!/bin/sh\\necho "<built %s, run $OF_JOB $OF_STEP $GOOS>"\\n' "$OF_JOB $OF_STEP $GOOS" >a.test
+echo 'echo "=== RUN   TestA"; echo "--- PASS: TestA (0.00s)"; echo PASS' >>a.test
 chmod +x a.test
 eval "$3 $PWD/a.test"
 """

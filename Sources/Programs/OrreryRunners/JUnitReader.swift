@@ -58,6 +58,12 @@ package struct JUnitReader {
         guard earlier == .passed || earlier.combined(with: status) != earlier else { continue }
         open?.status = status
         open?.message = value("message").isEmpty ? firstLine(of: body) : value("message")
+        // pytest gives a skipped module this message, and has `('a.py', 3, 'Skipped: no db')` as the text.
+        if value("message") == "collection skipped",
+          let rest = firstLine(of: body).after("Skipped: ")
+        {
+          open?.message = String(rest.dropLast("')".count))
+        }
         failure = status.isFailure ? bytes[start..<rest.startIndex] : []
       }
       if name == "/testcase" || name == "testcase" && isEmpty, let test = open.take() {
