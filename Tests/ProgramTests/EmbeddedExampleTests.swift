@@ -4,7 +4,8 @@ import Testing
 /// What `orrery new` writes is what lies in `examples`, also for a copy of the program with nothing beside it.
 @Suite struct EmbeddedExampleTests {
   private static let examples = Workbench.repository.appending(path: "examples").path
-  private static let advice: Comment = "each file needs an entry in Sources/CommandLine/OrreryExamples"
+  private static let advice: Comment =
+    "each file needs an entry in Sources/CommandLine/OrreryExamples"
 
   private let bench: Workbench
   private let program: URL

@@ -22,9 +22,12 @@ import Testing
     let head = """
       # Environment variables
 
-      No variable affects the run of a built-in system. Real programs inherit some of your variables, and those can change a run and its verdict:
-      [servers](node-machine.md#what-a-node-sees-of-your-shell) and [Maelstrom nodes](supervisor.md#what-a-program-sees) get the settings of the runtimes,
-      and `orrery test` and other [clients with a workspace](test-programs.md#the-workspace) get nearly all. [Compose files](../guides/compose.md) can refer to any.
+      No variable affects the run of a built-in system. Real programs inherit some of your variables, \
+      and those can change a run and its verdict:
+      [servers](node-machine.md#what-a-node-sees-of-your-shell) \
+      and [Maelstrom nodes](supervisor.md#what-a-program-sees) get the settings of the runtimes,
+      and `orrery test` and other [clients with a workspace](test-programs.md#the-workspace) get nearly all. \
+      [Compose files](../guides/compose.md) can refer to any.
 
       This page comes from `\(table)`, by `\(command)`.
 

@@ -47,7 +47,8 @@ struct VariableGroup {
   private static let libraries = VariableGroup(
     heading: "The Swift libraries",
     introduction:
-      "[Simulations](../guides/swift-testing.md) and [async tests](../guides/async-code.md) in `swift test` read these.",
+      "[Simulations](../guides/swift-testing.md) and [async tests](../guides/async-code.md) "
+      + "in `swift test` read these.",
     variables: [
       ("ORRERY_SEED", "Each test runs only this seed, which replays a finding."),
       ("ORRERY_RUNS", "Each test makes this many runs, whatever its `runs:` says."),

@@ -9,8 +9,10 @@ struct FaultLawTests {
   /// What the world itself is told to do by a fault, or one fault shares with another.
   private static let shared = [
     "Sources/Engine/Simulation/Faults/FaultTarget.swift",
-    "Sources/Engine/Simulation/Faults/CutSampler.swift", "Sources/Engine/Simulation/Faults/ClogFault.swift",
-    "Sources/Engine/Simulation/Simulator+Slowness.swift", "Sources/Engine/Simulation/Simulator.swift",
+    "Sources/Engine/Simulation/Faults/CutSampler.swift",
+    "Sources/Engine/Simulation/Faults/ClogFault.swift",
+    "Sources/Engine/Simulation/Simulator+Slowness.swift",
+    "Sources/Engine/Simulation/Simulator.swift",
   ]
 
   private var files: [RepositoryFile] {

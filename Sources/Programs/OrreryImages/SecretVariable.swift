@@ -40,7 +40,7 @@ package struct SecretVariable: Hashable, Sendable {
     return found
   }
 
-  /// Returns the secrets in the files such as `.env` and `.env.test` of a folder, which programs may load by themselves.
+  /// Returns the secrets in a folder's files such as `.env` and `.env.test`, which programs may load by themselves.
   package static func secrets(ofFilesIn folder: String) -> [String] {
     variables(ofFilesIn: folder).flatMap {
       SecretValues.of($0.value, named: $0.name, includingLong: false)

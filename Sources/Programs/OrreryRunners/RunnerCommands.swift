@@ -21,7 +21,7 @@ package enum RunnerCommands {
     return own + Tox.variables(passing: own)
   }
 
-  /// The name of the runner that a command starts, directly or behind wrappers such as `env`; nil for any other command.
+  /// The name of the runner that a command starts, directly or behind wrappers such as `env`; nil if it starts none.
   package static func runner(of command: [String]) -> String? {
     let inner: [String] = WrappedCommand(command).inner
     return inner.isEmpty ? nil : Runners.all.first { $0.isStarted(by: inner) }?.name

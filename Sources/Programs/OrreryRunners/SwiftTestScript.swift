@@ -19,7 +19,8 @@ package enum SwiftTestScript {
       /"kind":"testEnded"/ s/("text":")Test .* ((passed|failed|was cancelled) after [0-9])/\1Test @ID@ \2/
       /"kind":"testSkipped"/ s/("text":")Test .* (skipped(\."|: \\"))/\1Test @ID@ \2/
       /"kind":"issueRecorded"/ {
-        s/"_testCase":\{"displayName":"(([^"\\]|\\.)*)".*"messages":\[\{"symbol":"[A-Za-z]*","text":"([^"\\]|\\.)*/& (for \1)/
+        s/"_testCase":\{"displayName":"(([^"\\]|\\.)*)".*"messages":\#
+    \[\{"symbol":"[A-Za-z]*","text":"([^"\\]|\\.)*/& (for \1)/
         s/"text":"/&Test @ID@ recorded an issue@AT@: /
         s/("sourceLocation":\{[^}]*"fileID":"([^"]*\/)?([^"]*)"[^}]*"line":([0-9]+).*)@AT@/\1 at \3:\4/
         s/@AT@//

@@ -108,7 +108,7 @@ struct RESPDecoder: WireDecoder {
 
 /// A command of Redis, which is an array of strings or, in the inline form, a line of words.
 private struct RESPCommand {
-  /// How many words are needed to tell the commands that change a session, such as `CLIENT REPLY OFF`, from longer ones.
+  /// How many words tell the commands that change a session, such as `CLIENT REPLY OFF`, from longer ones.
   private static let keywordCount: Int = 4
 
   let text: String

@@ -71,7 +71,7 @@ extension ServerOptions {
       .filter { $0.utf8.count >= 4 }
   }
 
-  /// Those of secret files, of inherited variables, and of the files such as `.env` that programs may load by themselves.
+  /// The secrets in secret files, in inherited variables, and in files such as `.env` that programs may load.
   private func otherSecrets(at place: StrictValue) throws(ScenarioError) -> [String] {
     let folders: [String] = [plan.folder] + programs.compactMap(\.layout.workspace)
     var found: [String] = folders.flatMap(SecretVariable.secrets(ofFilesIn:))

@@ -31,7 +31,7 @@ struct Substitution: Hashable, Sendable {
 }
 
 extension ServerOptions {
-  /// Looks up the values in the user's shell, and else in the files such as `.env` of the workspace, which must be known.
+  /// Looks up the values in the user's shell, and else in files such as `.env` of the workspace, which must be known.
   mutating func addSubstitution(of names: [StrictValue]) throws(ScenarioError) {
     guard let first = names.first else { return }
     guard let workspace = programs.last?.layout.workspace else {

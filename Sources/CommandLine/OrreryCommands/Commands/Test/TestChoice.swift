@@ -63,7 +63,8 @@ struct TestChoice {
       "this run has no test named \(name)",
       near.isEmpty ? nil : "near names: \(near.joined(separator: ", "))",
       unnamed > 0
-        ? "the runner counted \(TextLayout.counted(unnamed, noun: "test")) without naming them, which a verbose mode or a JUnit report does"
+        ? "the runner counted \(TextLayout.counted(unnamed, noun: "test")) without naming them, "
+          + "which a verbose mode or a JUnit report does"
         : nil,
       isCutShort ? "the run may have ended before it reached the test" : nil,
     ]
