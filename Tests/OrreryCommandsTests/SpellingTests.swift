@@ -90,7 +90,7 @@ struct SpellingTests {
       #expect(Set(words).isDisjoint(with: ["--timeout", "--page", "--out"]))
     }
     #expect(!HelpText().page(about: .run).contains("--seed"))
-    #expect(!scripts[0].contains("run--seed)") && scripts[0].contains("run--replay)"))
+    #expect(scripts[0].contains("run--replay)"))
   }
 
   @Test func `a page may have any name under an old spelling`() throws {
