@@ -110,7 +110,7 @@ def test_a_second_command_leaves_the_programs_of_cargo_untouched(lab):
     variables = {name: os.environ[name] for name in ["PATH", "HOME", "CARGO_HOME", "RUSTUP_HOME"] if name in os.environ}
     times = set()
     for _ in range(2):
-        assert "1 always passes" in lab.orrery("test --jobs 1 --runs 1 -- cargo test --offline", **variables)
+        assert "1 passed" in lab.orrery("test --jobs 1 --runs 1 -- cargo test --offline", **variables)
         times |= {path.stat().st_ctime_ns for path in lab.folder.glob("target/debug/deps/m-*") if not path.suffix}
     assert len(times) == 1
 
