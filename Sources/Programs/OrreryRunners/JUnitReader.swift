@@ -57,13 +57,7 @@ package struct JUnitReader {
         if value("type").hasPrefix("PHPUnit\\Framework\\Risky") { continue }
         guard earlier == .passed || earlier.combined(with: status) != earlier else { continue }
         open?.status = status
-        open?.message = value("message").isEmpty ? firstLine(of: body) : value("message")
-        // pytest gives a skipped module this message, and has `('a.py', 3, 'Skipped: no db')` as the text.
-        if value("message") == "collection skipped",
-          let rest = firstLine(of: body).after("Skipped: ")
-        {
-          open?.message = String(rest.dropLast("')".count))
-        }
+        open?.message = message(value("message"), above: body)
         failure = status.isFailure ? bytes[start..<rest.startIndex] : []
       }
       if name == "/testcase" || name == "testcase" && isEmpty, let test = open.take() {
@@ -97,6 +91,16 @@ package struct JUnitReader {
       test.isFromReport = true
       return test
     }
+  }
+
+  /// Why a test failed or was skipped, from an element's attribute `message` and its text.
+  private func message(_ attribute: String, above body: ArraySlice<UInt8>) -> String {
+    guard attribute == "collection skipped" else {
+      return attribute.isEmpty ? firstLine(of: body) : attribute
+    }
+    // That is pytest's message for a skipped module, whose text is `('a.py', 3, 'Skipped: no db')`.
+    return firstLine(of: body).after("Skipped: ").map { String($0.dropLast("')".count)) }
+      ?? attribute
   }
 
   /// The first line of an element's text that is not blank, which stands in for a missing `message`.
