@@ -11,6 +11,9 @@ static const unsigned char starts[] = {
 static const unsigned char sites[] = {
 #embed "../OrreryRuntimeHooks/python/sites.py"
 };
+static const unsigned char order[] = {
+#embed "../OrreryRuntimeHooks/python/order.py"
+};
 static const unsigned char agent[] = {
 #embed "../OrreryRuntimeHooks/agent.jar"
 };
@@ -24,7 +27,7 @@ const char *orrery_compiler_script(void) { return (const char *)compiler; }
 static const struct orrery_hook_file files[] = {
   {"sitecustomize.py", entry, sizeof entry}, {"threading.py", entry, sizeof entry},
   {"starts.txt", starts, sizeof starts},     {"sites.txt", sites, sizeof sites},
-  {"agent.jar", agent, sizeof agent},
+  {"order.txt", order, sizeof order},        {"agent.jar", agent, sizeof agent},
 };
 
 const struct orrery_hook_file *orrery_hook_files(long *count) {

@@ -6,7 +6,7 @@ import Text
 /// Gives each test of a log a name that no other test in it has, and knows which test each line is about.
 struct TestNames {
   /// The most characters that are kept of a test's or suite's name, so that a generated parameter cannot fill a report.
-  private static let longestName: Int = 200
+  static let longestName: Int = 200
 
   private struct Known {
     let id: TestID

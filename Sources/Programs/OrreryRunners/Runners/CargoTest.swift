@@ -115,8 +115,8 @@ struct CargoTest: Runner {
 
   private mutating func read(progress line: OutputLine, into transcript: inout Transcript) {
     let text: String = line.text
-    if line.words.count == 3, line.words[0] == "running", line.words[2].hasPrefix("test"),
-      let count = Int(line.words[1])
+    if line.words.count == 3 || text.has(" (shuffle seed: "), line.words.count >= 3,
+      line.words[0] == "running", line.words[2].hasPrefix("test"), let count = Int(line.words[1])
     {
       transcript.beginRun(hasBanner: true)
       (scope, announced, begun, suspects) = (line.number, count, [], [])

@@ -3,7 +3,8 @@ import Text
 /// A file that a runner loads, and that prints a line whenever a test begins or ends.
 ///
 /// Mocha and RSpec need one, since their reporters show neither a test's start nor a retry, and RSpec's show no
-/// passed test apart from what tests print. It leaves the user's own reporters as they are.
+/// passed test apart from what tests print. It leaves the user's own reporters as they are, and follows the run's
+/// `SuitePlan`.
 package struct Listener: Sendable {
   /// What precedes the fields of each line, which are separated by tabs.
   ///
@@ -69,7 +70,8 @@ package struct Listener: Sendable {
         };
       }
 
-      """#)
+
+      """# + orderingOfMocha)
 
   /// The script that RSpec loads to print a line whenever an example begins or ends.
   ///
@@ -134,5 +136,6 @@ package struct Listener: Sendable {
         end
       end
 
-      """#)
+
+      """# + orderingOfRSpec)
 }

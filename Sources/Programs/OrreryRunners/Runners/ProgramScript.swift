@@ -1,6 +1,6 @@
 import Text
 
-/// The shell script by which `orrery test` starts the test programs that Go or Cargo has built, one after another.
+/// The lines of the `LaunchScript` by which `orrery test` starts the test programs that Go or Cargo has built.
 ///
 /// It prints a header before each program and the exit code after it, which `GoTest` and `CargoTest` read. Scripts
 /// that releases up to 0.5.0 have stored print only a line for a crash, and this runner reads that.

@@ -46,7 +46,7 @@ extension Pytest {
   }
 
   /// The index of the word that names pytest in a command; nil if the command does not run it.
-  private static func position(in command: [String]) -> Int? {
+  static func position(in command: [String]) -> Int? {
     let names: [String] = ["pytest", "pytest-3", "py.test"]
     guard let index = command.firstIndex(where: { names.contains($0.programName) }) else {
       return nil

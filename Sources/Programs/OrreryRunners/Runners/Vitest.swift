@@ -10,6 +10,8 @@ struct Vitest: Runner {
     ("✓ ", .passed), ("× ", .failed), ("↓ ", .skipped), ("□ ", .skipped), ("❯ ", .failed),
   ]
   private static let separator: String = " > "
+  /// The option that makes Vitest name every test.
+  static let reporterOption: String = "--reporter=verbose"
 
   /// Whether the list of failures has begun.
   private var hasList: Bool = false
@@ -33,7 +35,7 @@ struct Vitest: Runner {
   }
 
   static func namingEveryTest(in command: [String]) -> [String] {
-    command.contains("--") ? command : command + ["--reporter=verbose"]
+    command.contains("--") ? command : command + [reporterOption]
   }
 
   mutating func read(_ line: OutputLine, into transcript: inout Transcript) {

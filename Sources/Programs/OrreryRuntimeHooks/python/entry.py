@@ -1,7 +1,7 @@
 """Stands first on PYTHONPATH as `sitecustomize`, and for `python -S` as `threading`.
 
-It takes its folder off the path, runs starts.py, and gives way to the module that it hides. Any version of Python may
-read it, so it has no annotations.
+It takes its folder off the path, runs starts.py, and order.py if the run has a suite plan, and gives way to the module
+that it hides. Any version of Python may read it, so it has no annotations.
 """
 import os
 import sys
@@ -21,6 +21,13 @@ if sys.hexversion >= 0x03080000:
             exec(compile(starts.read(), "<orrery>", "exec"), {"__name__": "orrery", "SOURCE": sites.read()})
     except Exception:
         pass  # The supervisor names a process that has no hook.
+    plan = "/orrery/out/suite"
+    try:
+        if os.access(plan, os.F_OK):
+            with open(folder + "/order.txt", "rb") as order:
+                exec(compile(order.read(), "<orrery>", "exec"), {"__name__": "orrery", "FOLDER": plan})
+    except Exception:
+        pass  # The tests then run as usual.
 
 # Python 2 empties a module when its last reference goes.
 this = sys.modules.pop(__name__)

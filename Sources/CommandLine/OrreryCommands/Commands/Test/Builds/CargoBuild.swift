@@ -58,13 +58,16 @@ enum CargoBuild {
         Array(words[..<start]) + options + Array(words[start...]),
         with: environment.followed(
           by: EnvironmentChange(setting: names.map { "\($0)=\(recorder)" })))
-    } adjusting: { (launch: inout RecordedTests.Launch) in
+    } adjusting: { (launch: inout RecordedTests.Launch) -> PlannedArguments in
       launch.suite = suite(of: launch)
       launch.variables.removeAll { names.contains($0.variableName) }
       launch.arguments.removeAll { $0 == "--quiet" || $0 == "-q" }
       // The default is one for each processor, of which a node has one.
       let threads: String = "RUST_TEST_THREADS"
       if environment.value(of: threads) == nil { launch.variables.insert(threads + "=8", at: 0) }
+      return PlannedArguments(
+        ofRust: launch.arguments, canShuffle: launch.mentions(PlannedArguments.markOfRust),
+        spell: CommandSecrets.current.scripted)
     }
   }
 

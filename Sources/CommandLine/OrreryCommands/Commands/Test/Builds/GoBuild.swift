@@ -2,11 +2,14 @@ import Terminal
 import OrreryLinux
 import OrreryPlatform
 import OrreryRunners
+import Text
 
 /// `go test`, which builds natively and hands each package's test program to `-exec`.
 enum GoBuild {
   /// By default as many tests run in parallel as there are processors, and a node has one.
   private static let defaults: [String] = ["-test.v=true", "-test.parallel=8"]
+  /// How many packages `go test` runs at a time on a machine with as many processors.
+  private static let usualLanes: Int = 8
 
   /// Where the options of `go test` may begin, which is after `-C`; nil for any other command.
   static func start(in words: [String]) -> Int? {
@@ -37,7 +40,9 @@ enum GoBuild {
     // With -json the compiler's errors may be JSON too.
     let rest: [String] = own.filter { !isOption($0, "json") } + words[own.endIndex...]
     NativeBuild.announce("building the tests with go", in: context)
-    return try RecordedTests.command(for: words, named: "go", with: environment) {
+    return try RecordedTests.command(
+      for: words, named: "go", with: environment, lanes: lanes(for: own, with: environment)
+    ) {
       (recorder: String) throws(CommandFailure) in
       let path: String = MachinePath.absolute(recorder)
       let quote: String = path.contains("'") ? "\"" : "'"
@@ -47,12 +52,28 @@ enum GoBuild {
       ) {
         $0.hasPrefix("ok  \t") || $0.hasPrefix("?   \t") || $0 == "FAIL"
       }
-    } adjusting: { (launch: inout RecordedTests.Launch) in
+    } adjusting: { (launch: inout RecordedTests.Launch) -> PlannedArguments in
       launch.variables = []
       launch.suite = importPath(of: launch.folder) ?? RecordedTests.name(of: launch)
       launch.arguments =
         defaults + launch.arguments.filter { !$0.hasPrefix("-test.v=") && !isTemporary($0) }
+      return PlannedArguments(
+        ofGo: launch.arguments, canShuffle: launch.mentions(PlannedArguments.markOfGo),
+        spell: CommandSecrets.current.scripted)
     }
+  }
+
+  /// How many test programs may run at a time: as many as `-p` says, in the options or in `GOFLAGS`.
+  private static func lanes(for options: ArraySlice<String>, with environment: EnvironmentChange)
+    -> Int
+  {
+    let flags: String =
+      environment.value(of: "GOFLAGS") ?? StoredVariables.value(of: "GOFLAGS") ?? ""
+    let words: [String] = flags.split(separator: " ").map(String.init) + options
+    let limits: [Int] = zip(words, words.dropFirst() + [""]).compactMap { word, next in
+      isOption(word, "p") ? Int(word.after("=") ?? next) : nil
+    }
+    return limits.last ?? usualLanes
   }
 
   /// The name by which `go test` reports the package in a folder; nil if no `go.mod` lies in or above the folder.

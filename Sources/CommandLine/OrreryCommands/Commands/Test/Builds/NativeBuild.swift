@@ -56,5 +56,5 @@ enum NativeBuild {
   }
 
   /// A word for any `sh`; `ShellWord` may need bash.
-  static func quoted(_ word: String) -> String { "'\(word.replacing("'", with: #"'\''"#))'" }
+  static func quoted(_ word: String) -> String { LaunchScript.quoted(word) }
 }

@@ -16,13 +16,12 @@ enum RecordedTests {
     var suite: String = ""
     /// The path of the recorder's copy; nil if the program runs where the tool has put it.
     fileprivate let copy: String?
-  }
 
-  /// The shell commands that start one test program, with the names under which the script reports it.
-  private struct Step {
-    let name: String
-    let suite: String
-    let text: String
+    /// Whether the program's file has a text, such as the name of an option.
+    func mentions(_ text: String) -> Bool {
+      let file: URL = URL(fileURLWithPath: copy ?? program)
+      return (try? Data(contentsOf: file, options: .alwaysMapped))?.contains(text: text) == true
+    }
   }
 
   private static let recorder: String = #"""
@@ -39,37 +38,30 @@ enum RecordedTests {
   /// A new link changes a file's ctime, which a campaign that uses a program in place would take for an edit.
   private static let keeper: String =
     #"ln "$1" "$record/program" 2>/dev/null || cp "$1" "$record/program""#
-  /// Defines `ended CODE NAME`, which reports a program's end on a line of its own, and keeps the last failure's code.
-  private static let preamble: String = #"""
-    top=$PWD code=0
-    ended() {
-      test "$1" = 0 || code=$1
-      printf '\n%s\n' "\#(ProgramScript.endLine(of: "$2", code: "$1"))"
-    }
-    """#
   private static let ofShell: [String] = ["_", "PWD", "OLDPWD", "SHLVL", "PATH"]
 
   /// The command that starts all programs in a fixed order; `build` gets the recorder's relative path.
   ///
-  /// With `inPlace` the programs run where the tool has put them, and otherwise as copies.
+  /// With `inPlace` the programs run where the tool has put them, and otherwise as copies. Up to `lanes` of them
+  /// run at a time if a run's plan says so. `adjust` returns the arguments through which a program follows the plan.
   static func command(
     for words: [String], named runner: String, with environment: EnvironmentChange,
-    inPlace: Bool = false,
+    inPlace: Bool = false, lanes: Int = 1,
     build: (String) throws(CommandFailure) -> Void,
-    adjusting adjust: (inout Launch) -> Void
+    adjusting adjust: (inout Launch) -> PlannedArguments
   ) throws(CommandFailure) -> [String] {
     let folder: BuildFolder = try BuildFolder(of: environment.words + words, named: runner)
     defer { FileTree.remove(folder.scratch) }
     try OutputFile.write(recorder + (inPlace ? "" : keeper), to: folder.scratch + "/record")
     chmod(folder.scratch + "/record", 0o755)
     try build(folder.scratch + "/record")
-    var steps: [Step] = []
+    var steps: [LaunchScript.Step] = []
     var texts: [String] = []
     for var launch in launches(in: folder.scratch, with: environment) {
-      adjust(&launch)
+      let arguments: PlannedArguments = adjust(&launch)
       texts += launch.arguments + launch.variables
-      let text: String = try step(launch, number: steps.count + 1, in: folder)
-      steps.append(Step(name: name(of: launch), suite: launch.suite, text: text))
+      let text: String = try step(launch, with: arguments, number: steps.count + 1, in: folder)
+      steps.append(LaunchScript.Step(name: name(of: launch), suite: launch.suite, text: text))
     }
     guard !steps.isEmpty else {
       throw CommandFailure(
@@ -77,21 +69,10 @@ enum RecordedTests {
           + "  check the packages and options in the command\n", code: .inconclusive)
     }
     let (head, secrets): (String, [String]) = CommandSecrets.current.parameters(for: texts)
-    try OutputFile.write(head + script(of: steps, builtBy: runner), to: folder.draft + "/run")
+    let script: LaunchScript = LaunchScript(of: steps, builtBy: runner, lanes: lanes)
+    try OutputFile.write(head + script.text, to: folder.draft + "/run")
     try folder.publish()
     return ["sh", folder.path + "/run"] + secrets
-  }
-
-  private static func script(of steps: [Step], builtBy tool: String) -> String {
-    let header = { (step: Step) -> String in
-      "printf '%s\\n' " + NativeBuild.quoted(ProgramScript.header(of: step.suite, builtBy: tool))
-    }
-    // Without a shell around it, a single program's signal is seen as one.
-    guard steps.count > 1 else { return "top=$PWD\n\(header(steps[0]))\n\(steps[0].text)\n" }
-    let lines: [String] = steps.flatMap {
-      [header($0), "(\($0.text))", "ended $? \(NativeBuild.quoted($0.name))"]
-    }
-    return ([preamble] + lines + [#"exit "$code""#, ""]).joined(separator: "\n")
   }
 
   /// The program's file name after its folder, which is relative to the current one if it lies in that.
@@ -125,9 +106,9 @@ enum RecordedTests {
       .map { String(decoding: $0, as: UTF8.self) }
   }
 
-  private static func step(_ launch: Launch, number: Int, in folder: BuildFolder)
-    throws(CommandFailure) -> String
-  {
+  private static func step(
+    _ launch: Launch, with arguments: PlannedArguments, number: Int, in folder: BuildFolder
+  ) throws(CommandFailure) -> String {
     guard let place = spelling(of: launch.folder) else {
       throw CommandFailure(
         badInput: "\(Program.name) test: a run cannot see \(launch.folder)\n"
@@ -146,8 +127,9 @@ enum RecordedTests {
     }
     let spell: (String) -> String = CommandSecrets.current.scripted
     let exports: [String] = launch.variables.map { "export \(spell($0))" }
-    let start: [String] = ["exec", program ?? ""] + launch.arguments.map(spell)
-    return (["cd \(place)"] + exports + [start.joined(separator: " ")]).joined(separator: " &&\n  ")
+    let start: [String] = ["exec", program ?? ""] + arguments.words
+    return (["cd \(place)"] + exports + arguments.preparation + [start.joined(separator: " ")])
+      .joined(separator: " &&\n  ")
   }
 
   /// How the script names a path; nil if a node's own `/tmp` covers it.

@@ -1,0 +1,116 @@
+"""`orrery test` runs tests in other orders and Go's packages at once, and names the test that pollutes another."""
+import sys
+
+import pytest
+
+from runner_suites import needs, run_suite
+
+pytestmark = pytest.mark.slow
+
+PYTEST = f"{sys.executable} -m pytest -p no:cacheprovider"
+PYTHON_SUITE = """import unittest
+rates = []
+class T(unittest.TestCase):
+    def test_1_total(self): assert not rates
+    def test_2_idle(self): pass
+    def test_3_rates(self): rates.append(1)
+    def test_4_idle(self): pass
+"""
+GO_MODULE = {"go.mod": "module m\ngo 1.17\n"}
+GO_SUITE = """package m
+import "testing"
+var rates int
+func TestTotal(t *testing.T) { t.Run("sum", func(t *testing.T) { if rates > 0 { t.Fail() } }) }
+func TestIdle(t *testing.T) {}
+func TestRates(t *testing.T) { rates++ }
+"""
+GO_LISTENER = """package p
+import ("net"; "testing"; "time")
+func TestListens(t *testing.T) {
+    listener, err := net.Listen("tcp", "127.0.0.1:8080")
+    if err != nil { t.Fatal(err) }
+    time.Sleep(time.Second)
+    listener.Close()
+}
+"""
+GO_PACKAGES = {**GO_MODULE, "a/p_test.go": GO_LISTENER, "b/p_test.go": GO_LISTENER}
+
+
+def flaky(lab, files, command, runs=2, vary="order", **variables):
+    """The causes of the flaky tests by their names; seed 1 is the usual order, and seed 2 its reverse."""
+    answer = run_suite(lab, files, command, f"--seed 1 --runs {runs} --vary {vary}", **variables)
+    tests = answer.summary["tests"]
+    assert tests and answer.code == any(test["outcome"] == "flaky" for test in tests)
+    return {test["name"]: test.get("cause") for test in tests if test["outcome"] == "flaky"}
+
+
+def check(causes, victim, polluter):
+    assert list(causes) == [victim]
+    assert causes[victim]["kinds"] == ["order"] and polluter in causes[victim]["test"]
+
+
+def test_pytest(lab):
+    causes = flaky(lab, {"test_a.py": PYTHON_SUITE}, f"{PYTEST} test_a.py")
+    victim, polluter = "test_a.py::T::test_1_total", "test_a.py::T::test_3_rates"
+    check(causes, victim, polluter)
+    assert f"{polluter} {victim}" in causes[victim]["native_command"]
+
+
+def test_pytest_behind_a_script(lab):
+    assert list(flaky(lab, {"test_a.py": PYTHON_SUITE}, f"sh -c '{PYTEST}'")) == ["test_a.py::T::test_1_total"]
+
+
+def test_a_plugin_has_the_last_word(lab):
+    plugin = "def pytest_collection_modifyitems(items): items.sort(key=lambda item: item.name)\n"
+    assert not flaky(lab, {"test_a.py": PYTHON_SUITE, "conftest.py": plugin}, PYTEST)
+
+
+def test_unittest(lab):
+    causes = flaky(lab, {"test_a.py": PYTHON_SUITE}, f"{sys.executable} -m unittest")
+    check(causes, next(name for name in causes if name.startswith("test_1_total")), "test_3_rates")
+
+
+def test_a_runner_that_a_test_starts_is_left_alone(lab):
+    outer = """import subprocess, sys, unittest
+class Outer(unittest.TestCase):
+    def test_inner(self): subprocess.run([sys.executable, "-m", "unittest", "inner"], check=True, capture_output=True)
+"""
+    assert not flaky(lab, {"test_a.py": outer, "inner.py": PYTHON_SUITE}, f"{sys.executable} -m unittest")
+
+
+@needs("go")
+def test_go(lab):
+    causes = flaky(lab, {**GO_MODULE, "m_test.go": GO_SUITE}, "go test ./...", runs=8)
+    assert "TestRates" in causes["TestTotal/sum"]["test"]
+
+
+@needs("go")
+def test_the_users_shuffle_wins(lab):
+    assert not flaky(lab, {**GO_MODULE, "m_test.go": GO_SUITE}, "go test -shuffle=off ./...", runs=8)
+
+
+@needs("go")
+@pytest.mark.parametrize("options, is_flaky", [("", True), ("-p 1", False)])
+def test_packages_at_once(lab, options, is_flaky):
+    assert bool(flaky(lab, GO_PACKAGES, f"go test {options} ./...", runs=4, vary="packages")) == is_flaky
+
+
+@needs("mocha")
+def test_mocha(lab):
+    text = """let rates = 0;
+it("total", () => { if (rates) throw new Error("polluted"); });
+it("idle", () => {});
+it("rates", () => { rates += 1; });
+"""
+    check(flaky(lab, {"test/a.js": text}, "mocha", NODE_PATH="/usr/share/nodejs"), "total", "rates")
+
+
+@needs("rspec")
+def test_rspec(lab):
+    text = """RSpec.describe "cart" do
+  it("total") { expect($rates).to be_nil }
+  it("idle") {}
+  it("rates") { $rates = 1 }
+end
+"""
+    check(flaky(lab, {"spec/a_spec.rb": text}, "rspec"), "cart total", "cart rates")
