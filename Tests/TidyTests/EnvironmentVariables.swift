@@ -104,6 +104,10 @@ struct VariableGroup {
       ("ANTITHESIS_OUTPUT_DIR", "The folder in which the Antithesis SDKs write their assertions."),
       ("ANTITHESIS_SDK_LOCAL_OUTPUT", "The file to which the Antithesis SDKs write assertions."),
       (
+        "ORRERY_IN_SUITE",
+        "Set while pytest or unittest runs a reordered suite, so that a nested runner keeps its order."
+      ),
+      (
         "ORRERY_HOOKS",
         "0 in a program's `env` omits [the preemption hooks](../guides/races.md#python-and-java) for Python and Java."
       ),
