@@ -48,6 +48,10 @@ package struct TestResult: Codable, Hashable, Sendable {
   package var isFromReport: Bool?
   /// For a test from a JUnit report, its name in the log, which is all that a run has if it ends before its report.
   package var logName: TestName?
+  /// The number of the first line of the log that mentions the test, which orders the tests of a run.
+  package var position: Int?
+  /// True if Orrery stalled a thread while the test ran; otherwise nil.
+  package var hasMetStall: Bool?
 
   package init(_ name: String, in group: String = "", status: Status, message: String = "") {
     (self.name, self.group, self.status, self.message) = (name, group, status, message)
@@ -69,6 +73,11 @@ extension [TestResult] {
         all[all.count - 1] = result
       }
     }
+  }
+
+  /// The results that the log names, in the order in which it first mentions them.
+  package var inOrderOfLog: [TestResult] {
+    filter { $0.position != nil }.sorted { $0.position ?? 0 < $1.position ?? 0 }
   }
 
   /// The number of tests with an outcome that a condition accepts.

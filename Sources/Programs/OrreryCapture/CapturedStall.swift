@@ -13,6 +13,10 @@ package struct CapturedStall: Sendable {
   ///
   /// It is a closure because finding that means reading the program's executable.
   package let place: @Sendable () -> String
+  /// The name of the test that had last begun, if its runner announces tests.
+  package var test: String?
+  /// Whether it also made the wall clock pass a full second.
+  package var isTick: Bool = false
   /// The first functions that other threads ran during the stall.
   package var rivals: [(actor: String, function: String)] = []
 

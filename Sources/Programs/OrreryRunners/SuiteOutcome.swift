@@ -93,6 +93,7 @@ package struct SuiteOutcome {
       entries[link].result.status =
         [.passedOnRetry, .undecided].first(where: both.contains) ?? both[0].combined(with: both[1])
       entries[link].result.logName = outcome.result.id
+      entries[link].result.position = outcome.result.position
       entries[link].id = outcome.id
       if reported[link].message.isEmpty { entries[link].result.message = outcome.result.message }
     }

@@ -89,13 +89,17 @@ package struct TestResults {
 
   /// The outcome of every test that the log names with one, in the order of their names.
   var outcomes: [Outcome] {
-    let titles: [(id: TestID, event: TestEvent)] =
-      failureLines.filter(\.value.isEmpty).map { ($0.key, .failed($0.key, .unknown)) }
-    let events: [(id: TestID, event: TestEvent)] =
-      readings.compactMap { reading in reading.event.test.map { ($0, reading.event) } } + titles
+    typealias Mention = (id: TestID, event: TestEvent, line: Int?)
+    let titles: [Mention] =
+      failureLines.filter(\.value.isEmpty).map { ($0.key, .failed($0.key, .unknown), nil) }
+    let events: [Mention] =
+      readings.compactMap { reading in reading.event.test.map { ($0, reading.event, reading.line) }
+      } + titles
     var outcomes: [Outcome] = []
+    var first: (id: TestID, line: Int?)?
     // The sort is stable, so each test's events stay in the order of the log.
-    for (id, event) in events.sorted(by: { $0.id < $1.id }) where !id.name.isEmpty {
+    for (id, event, line) in events.sorted(by: { $0.id < $1.id }) where !id.name.isEmpty {
+      if first?.id != id { first = (id, line) }
       guard let status = event.status else { continue }
       if outcomes.last?.id != id {
         let name: TestName = names.test(id, hiding: log.secrets).logName
@@ -103,6 +107,7 @@ package struct TestResults {
           Outcome(id: id, result: TestResult(name.name, in: name.group, status: status)))
       }
       var result: TestResult = outcomes[outcomes.count - 1].result
+      result.position = first?.line
       // A pass on a retry settles the failures before it.
       result.status = status == .passedOnRetry ? status : result.status.combined(with: status)
       if case .skipped(_, let reason?) = event {

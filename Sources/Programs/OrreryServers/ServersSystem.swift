@@ -39,9 +39,10 @@ extension Scenario {
     let deployment = Deployment(of: ServerMachine.self, running: programs) {
       [programs] seed, context in
       let bootSeed: UInt64 = programs.bootSeed(of: seed)
-      return ServerSession(
-        of: Cluster(
-          Rehearsal.backdating(options), seed: seed, bootSeed: bootSeed, in: RunContext(context)))
+      let context: RunContext = RunContext(context)
+      let varied: ServerOptions = Rehearsal.backdating(options).varied(
+        for: seed, by: context.choice)
+      return ServerSession(of: Cluster(varied, seed: seed, bootSeed: bootSeed, in: context))
     }
     var setup = Setup<ServerMachine>(
       deployment, judges: options.clients.judges, waitingFunctions: options.clients.reportFunctions)

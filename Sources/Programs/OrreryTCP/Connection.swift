@@ -61,6 +61,8 @@ package final class Connection {
   private(set) var lastProgress: Int64 = 0
   private(set) var keepAliveCount: Int64 = 0
   private(set) var lastProbe: Int64 = 0
+  /// Whether the program has asked how much there is to read, and so may rely on getting that much.
+  package var isMeasured: Bool = false
   private var owesReset: Bool = false
   private var wasFull: Bool = false
 
@@ -98,6 +100,9 @@ package final class Connection {
     inflow.bytes.append(bytes)
     if !bytes.isEmpty { wakeUps.input += 1 }
   }
+
+  /// Wakes the reader as if more bytes had arrived.
+  func announceInput() { wakeUps.input += 1 }
 
   /// Removes what the program has read, and tells the peer if its window can double.
   package func consume(_ count: Int, at now: Int64) {

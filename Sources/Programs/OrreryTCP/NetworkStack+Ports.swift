@@ -11,6 +11,7 @@ extension NetworkStack {
     guard wanted.address == 0 || isOwn(wanted) || socket.options.bindsAnyAddress && !wanted.isIPv6
     else { return EADDRNOTAVAIL }
     guard socket.local.port == 0 else { return EINVAL }
+    if wanted.port == 0 { moveSearchForPort() }
     guard let port = wanted.port == 0 ? freePort(reusing: !socket.isStream) : wanted.port else {
       return EADDRINUSE
     }

@@ -38,6 +38,9 @@ package final class NetworkStack {
   package var capture: RunCapture?
   weak var middlebox: Middlebox?
   var lastPort: UInt16 = 0
+  /// The port that a socket has last given up after it had asked for any free one.
+  var releasedPort: UInt16?
+  package var quirks: SocketQuirks = SocketQuirks()
   var rejections: [PortSurvey.Rejection] = []
   package let attempts: AttemptLog = AttemptLog()
   package var limits: [ConnectionLimit] = []
@@ -79,7 +82,7 @@ package final class NetworkStack {
     }
   }
 
-  private func draw() -> Draw {
+  func draw() -> Draw {
     drawCount += 1
     return randomness.draw(.nodeChoice, 0, drawCount)
   }
@@ -126,6 +129,9 @@ package final class NetworkStack {
     stopListening(socket)
     retiredChanges += socket.changes
     socket.isClosed = true
+    if socket.connection == nil, !socket.hasChosenPort, socket.local.port != 0 {
+      releasedPort = socket.local.port
+    }
     sockets.removeAll { $0 === socket }
     // What was written has left already, even if the close aborts the connection.
     socket.connection.map(transmit)

@@ -51,6 +51,8 @@ package struct ProgramStep: Sendable {
   package var failpoints: [FailpointHit] = []
   /// The runtimes, such as CPython, that have started a thread, and whether Orrery's hook preempts their threads.
   package var runtimes: [(name: String, isPreempted: Bool)] = []
+  /// The names of the tests during which a stall has begun, as their runner announced them.
+  package var stalledTests: [String] = []
   /// The function and the thread in which the program exceeded its limit of processor time, `ProgramLimits.spin`.
   package var spinningPlace: String?
   /// The threads of a deadlock, each of which waits without a timeout for a lock that the next one holds.

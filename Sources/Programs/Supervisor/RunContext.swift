@@ -1,13 +1,15 @@
 /// The observers and options that an `orrery` command passes to its runs of external programs, besides scenario and
 /// seed.
 ///
-/// None of them changes a run, except `Instruments.stalls`, or a person in a debugger. One run uses the context at a
-/// time.
+/// None of them changes a run, except `choice`, `Instruments.stalls`, or a person in a debugger. One run uses the
+/// context at a time.
 package struct RunContext: @unchecked Sendable {
   /// The recorder of the logs, files and traffic of one run of real servers; nil if they are not wanted.
   package var recording: ServerRecording?
   package var feed: ClusterFeed?
   package var instruments: Instruments = Instruments()
+  /// What takes the place of the scenario's own choice among its variations, in a rerun that looks for a cause.
+  package var choice: VariationChoice?
   /// The source of a recording of calls to the nodes' simulated machines, which the run replays instead of running
   /// their programs again.
   ///

@@ -15,7 +15,6 @@ final class SupervisedProgram: ExternalProgram {
   let kernel: SimulatedKernel
   let tracer: Tracer
   private let watchdog: Watchdog
-  private var heldUntil: ProgramInstant = .distantPast
   private var isDead: Bool = false
 
   init(
@@ -78,10 +77,10 @@ final class SupervisedProgram: ExternalProgram {
     let (clock, scheduler) = (kernel.clock, kernel.scheduler)
     while kernel.failure == nil {
       if !kernel.streams.step.failpoints.isEmpty {
-        heldUntil = clock.now + Self.failpointTime
-        return heldUntil
+        kernel.heldUntil = max(kernel.heldUntil, clock.now + Self.failpointTime)
+        return kernel.heldUntil
       }
-      guard clock.now >= heldUntil else { return heldUntil }
+      guard clock.now >= kernel.heldUntil else { return kernel.heldUntil }
       guard !clock.isFarAhead else { return clock.now }
       // A timer may end a wait, so the timers come first.
       let timer: ProgramInstant = kernel.ringTimers()

@@ -27,6 +27,7 @@ struct ArgumentParser {
   /// For each option in `values`, the long name by which the user gave it.
   private var typedNames: [String: String] = [:]
   private var allowed: [String] = []
+  private var selected: [String] = []
   /// The words so far but for the change of folder, which must not happen twice.
   private var wordsInFolder: [String] = []
 
@@ -105,6 +106,7 @@ struct ArgumentParser {
       throw failure("--\(name) needs a value", hint: "such as --\(option.usage.dropFirst(2))")
     }
     guard name != OptionName.allow.text else { return allowed.append(text) }
+    guard name != OptionName.select.text else { return selected.append(text) }
     if let earlier = typedNames[option.name] {
       throw earlier == name
         ? failure("--\(name) is given twice")
@@ -171,9 +173,10 @@ struct ArgumentParser {
     if positionals.count < required.count {
       throw failure("\(command.name) needs a \(required[positionals.count].placeholder)")
     }
-    let arguments = ParsedArguments(
+    var arguments = ParsedArguments(
       command: command, positionals: positionals, flags: flags, values: values,
       wordsInFolder: wordsInFolder)
+    arguments.selectedTests = selected
     if typedNames[OptionName.output.text] == OptionName.output.text {
       try arguments.refusePageNamedLikeData()
     }

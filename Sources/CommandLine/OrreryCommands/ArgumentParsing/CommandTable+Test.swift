@@ -27,6 +27,21 @@ extension CommandSpecification {
         .date, "DATE", .text,
         help: "Start the clock on this day (default: the day after the newest file here)."),
       .value(
+        .pin, "NAMES", .text,
+        help: "Keep these at their usual values: \(TestVariations.names)."),
+      .value(.vary, "NAMES", .text, help: "Vary only these, or none."),
+      .value(
+        .tolerance, "DURATION", .duration,
+        help:
+          "List a test that fails only under a longer stall as sensitive to load, and not as flaky "
+          + "(default: \(TestVariations.usualTolerance))."),
+      .value(
+        .stalls, "LIST", .text, help: "Inject only the stalls that a replay command lists, or none."
+      ),
+      .value(
+        .select, "TEST", .text,
+        help: "Run only this test, as a replay command names it; may be repeated."),
+      .value(
         .faults, "PRESET", .choice(["production", "adversarial"]),
         help: "Inject the faults of a preset into the servers."),
       .value(

@@ -66,6 +66,7 @@ extension OptionName<Nanoseconds> {
   /// The time limit of `check` and `exhaust`, which is spelled `--for` like that of every other verb.
   static let timeout: OptionName = budget
   static let shrink = OptionName("shrink")
+  static let tolerance: OptionName = OptionName("tolerance")
   static let runTimeout = OptionName("run-timeout")
   static let untilQuiet = OptionName("until-quiet")
 
@@ -79,6 +80,9 @@ extension OptionName<String> {
   static let depth = OptionName("depth")
   static let script = OptionName("script")
   static let vary = OptionName("vary")
+  static let pin: OptionName = OptionName("pin")
+  static let select: OptionName = OptionName("select")
+  static let stalls: OptionName = OptionName("stalls")
   static let between = OptionName("between")
   static let family = OptionName("family")
   static let out = OptionName("out")

@@ -7,6 +7,8 @@ struct ParsedArguments: Sendable {
   var positionals: [ParsedValue]
   private let flags: [String]
   var values: [String: ParsedValue]
+  /// The values of `--select`, which may be repeated.
+  var selectedTests: [String] = []
   /// The names of the options that may be asked for.
   private let declared: Set<String>
   /// The command line as it has to be given again in the folder to which the program has changed.

@@ -77,7 +77,21 @@ public struct CampaignResult: Codable, Sendable {
     firstUnknown.flatMap { doubt in doubt.seed.map { (doubt.scenario ?? "", $0) } }
   }
   /// The findings, by signature, in the order of their examples.
-  public var groups: [Group] { unsortedGroups.sorted { $0.rank < $1.rank } }
+  public var groups: [Group] {
+    unsortedGroups.filter { $0.cause?.isBeyondTolerance != true }.sorted { $0.rank < $1.rank }
+  }
+
+  /// The failures that need longer stalls than the user tolerates, which are listed apart and are no findings.
+  package var loadSensitiveGroups: [Group] {
+    unsortedGroups.filter { $0.cause?.isBeyondTolerance == true }.sorted { $0.rank < $1.rank }
+  }
+
+  /// Records what the failures with a signature need.
+  mutating func note(_ cause: FailureCause, of signature: String) {
+    for place in unsortedGroups.indices where unsortedGroups[place].example.signature == signature {
+      unsortedGroups[place].cause = cause
+    }
+  }
 
   mutating func note(_ obstacle: ReplayObstacle, to outcome: Outcome) {
     for place in unsortedGroups.indices { unsortedGroups[place].note(obstacle, to: outcome) }

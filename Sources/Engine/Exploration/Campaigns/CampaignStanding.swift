@@ -28,6 +28,11 @@ public struct CampaignStanding: Codable, Sendable {
     result.note(obstacle, to: outcome)
   }
 
+  /// Records what the failures with a signature need.
+  package mutating func note(_ cause: FailureCause, of signature: String) {
+    result.note(cause, of: signature)
+  }
+
   /// Takes in a run that has ended; returns what it found if nothing like it was known.
   public mutating func add(_ outcome: Outcome, of run: CampaignRun) -> CampaignResult.Group? {
     ended.insert(run.ordinal)

@@ -26,6 +26,8 @@ extension CampaignResult {
     public private(set) var events: UInt64
     /// The runs that are kept, in the order of the campaign.
     public private(set) var exemplars: [Exemplar]
+    /// What the failure needs; nil unless `orrery test` has looked for that.
+    package internal(set) var cause: FailureCause?
 
     /// Creates the group of a single finding.
     init(_ finding: Finding, of outcome: Outcome, ordinal: UInt64) {
@@ -53,9 +55,20 @@ extension CampaignResult {
       if hasExample(outcome) { example.replayObstacle = obstacle }
     }
 
+    /// The cause that stands for two sets of runs.
+    ///
+    /// That a test is only sensitive to load says nothing about its failures in the other runs.
+    private static func stronger(_ one: FailureCause?, _ other: FailureCause?) -> FailureCause? {
+      let all: [FailureCause] = [one, other].compactMap(\.self).sorted { $0.seed < $1.seed }
+      let flaky: [FailureCause] = all.filter { !$0.isBeyondTolerance }
+      return flaky.first { !$0.kinds.isEmpty } ?? flaky.first ?? (all.count == 2 ? all[0] : nil)
+    }
+
     /// Takes in other findings with the same signature.
     mutating func merge(_ other: Group) {
       count += other.count
+      let cause: FailureCause? = Self.stronger(self.cause, other.cause)
+      defer { self.cause = cause }
       // A run in which no other finding comes first shows this one more clearly.
       if (example.isFurther == true) != (other.example.isFurther == true) {
         guard example.isFurther == true else { return }

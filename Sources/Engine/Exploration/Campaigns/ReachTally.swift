@@ -60,6 +60,11 @@ package struct ReachTally: Codable, Hashable, Sendable {
   /// The prefix of the names that count how often the threads of a runtime got a hook.
   package static let preemption: String = "preemption of "
 
+  /// The prefix of the names that count the runs in which something about the machine was varied.
+  package static let variation: String = "variation "
+  /// The name of the variation that reorders tests, which has only been reached if their runner has obeyed it.
+  package static let orderOfTests: String = variation + "order"
+
   /// The values that no run has drawn.
   package private(set) var undrawn: [Value]
   /// The faults that have had no effect.

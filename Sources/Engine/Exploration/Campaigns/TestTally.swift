@@ -29,6 +29,8 @@ package struct TestTally: Codable, Hashable, Sendable {
   private var unfinished: Int?
   private var skipped: Int?
   private var undecided: Int?
+  /// The number of runs in which the test met a stall.
+  package private(set) var stalled: Int?
   /// Why the test was skipped; of several reasons, the first in alphabetical order.
   package private(set) var skipReason: String?
   /// Whether the name comes from a JUnit report.
@@ -45,6 +47,7 @@ package struct TestTally: Codable, Hashable, Sendable {
     failure = failed > 0 ? Failure(message: result.message, seed: seed, ordinal: ordinal) : nil
     skipReason = skipped == nil || result.message.isEmpty ? nil : result.message
     (isFromReport, logName) = (result.isFromReport, result.logName)
+    stalled = result.hasMetStall == true ? 1 : nil
   }
 
   package var id: TestName { TestName(name, in: group) }
@@ -91,6 +94,7 @@ package struct TestTally: Codable, Hashable, Sendable {
     failed = failed.saturatingSum(with: other.failed)
     (retried, unfinished) = (sum(retried, other.retried), sum(unfinished, other.unfinished))
     (skipped, undecided) = (sum(skipped, other.skipped), sum(undecided, other.undecided))
+    stalled = sum(stalled, other.stalled)
     skipReason = [skipReason, other.skipReason].compactMap(\.self).min()
     logName = [logName, other.logName].compactMap(\.self).min()
     isFromReport = isFromReport ?? other.isFromReport
@@ -138,6 +142,11 @@ package struct SuiteTally: Codable, Hashable, Sendable {
   package private(set) var runsWithUnnamedFailure: Int
   /// How many of the runs were undecided, because of some undecided tests or because all tests were skipped.
   package private(set) var undecidedRuns: Int
+  /// The extremes of a checksum of the order in which a run's log names the tests; nil in older results.
+  private var order: Extremes?
+
+  /// Whether the tests did not come in the same order in all runs.
+  package var hasSeveralOrders: Bool { order?.least != order?.most }
 
   /// Creates the tally of one run; nil if the run is undecided for a reason that casts doubt on all of its tests.
   init?(of results: [TestResult], isUndecided: Bool) {
@@ -153,6 +162,10 @@ package struct SuiteTally: Codable, Hashable, Sendable {
     unnamedFailed = exactly(unnamed.total(where: \.isFailure))
     unnamedSkipped = exactly(unnamed.total { $0 == .skipped })
     runsWithUnnamedFailure = unnamedFailed.most > 0 ? 1 : 0
+    var digest: Digest = Digest()
+    for result in results.inOrderOfLog { digest.absorb(result.id.dotted) }
+    // JSON readers keep 32 bits exactly.
+    order = exactly(Int(digest.value >> 32))
   }
 
   /// Returns the tally of both sets of runs.
@@ -160,6 +173,7 @@ package struct SuiteTally: Codable, Hashable, Sendable {
     guard var both = other else { return self }
     both.runs = runs.saturatingSum(with: both.runs)
     both.undecidedRuns = undecidedRuns.saturatingSum(with: both.undecidedRuns)
+    both.order = both.order.flatMap { order?.including($0) } ?? order ?? both.order
     both.passed = passed.including(both.passed)
     both.attempted = attempted.including(both.attempted)
     both.unnamedPassed = unnamedPassed.including(both.unnamedPassed)

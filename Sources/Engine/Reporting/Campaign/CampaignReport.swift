@@ -41,6 +41,15 @@ public enum CampaignReport {
       let detail: String
       let subject: SubjectReport?
       let replay: String
+      let cause: CauseReport?
+
+      init(_ group: CampaignResult.Group, replay: String) {
+        (signature, property) = (group.example.signature, group.example.property)
+        (seed, scenario) = (RunReport.seedText(group.example.seed), group.scenario)
+        (runs, events, detail) = (group.count, group.events, group.example.detail)
+        (subject, self.replay) = (SubjectReport(of: group.example), replay)
+        cause = group.cause.map(CauseReport.init)
+      }
     }
 
     let kind = "summary"
@@ -54,6 +63,7 @@ public enum CampaignReport {
     let tests: [TestTableReport.Test]?
     let unnamed_tests: [TestTableReport.Unnamed]?
     let findings: [Entry]
+    let sensitive_to_load: [Entry]?
     let goals: [String: Int]
     let missed_goals: [String]
     let idle_faults: [String]
@@ -98,14 +108,9 @@ public enum CampaignReport {
       virtual_ns = UInt64(max(0, result.virtualTime.count))
       (unknown, tests_run) = (result.unknown.count, review.testsRun)
       (tests, unnamed_tests) = TestTableReport.fields(of: review.testTables)
-      findings = result.groups.map { group in
-        Entry(
-          signature: group.example.signature, property: group.example.property,
-          seed: RunReport.seedText(group.example.seed), scenario: group.scenario, runs: group.count,
-          events: group.events,
-          detail: group.example.detail, subject: SubjectReport(of: group.example),
-          replay: replay(group))
-      }
+      findings = result.groups.map { Entry($0, replay: replay($0)) }
+      let sensitive: [Entry] = result.loadSensitiveGroups.map { Entry($0, replay: replay($0)) }
+      sensitive_to_load = sensitive.isEmpty ? nil : sensitive
       goals = Dictionary(
         result.goals.map { ($0.name, $0.runs) }, uniquingKeysWith: { max($0, $1) })
       missed_goals = result.missedGoals

@@ -84,11 +84,15 @@ public struct JUnitReport {
       return JUnitSuite.Element(
         !fails ? .skipped : review.isTolerated(group) ? .output : .failure,
         type: group.example.signature, message: state + group.example.kind,
-        text: "\(group.example.detail)\n\(replay(group))")
+        text: [group.example.detail, group.cause?.line, replay(group)].compactMap(\.self).joined(
+          separator: "\n"))
     }
     switch property.standing {
     case .violated where own.isEmpty:
-      let message = "violated in runs that are reported under another property"
+      let message =
+        groups.isEmpty && !review.result.loadSensitiveGroups.isEmpty
+        ? "violated only under longer stalls than the tolerance"
+        : "violated in runs that are reported under another property"
       elements = [.init(fails ? .failure : .skipped, message: message)]
     case .violated: break
     case .held: elements = property.note.isEmpty ? [] : [.init(.output, message: property.words)]

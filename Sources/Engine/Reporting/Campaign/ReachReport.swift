@@ -69,11 +69,14 @@ package struct ReachReport {
     let properties: [PropertyTally] = judged.tally?.properties ?? []
     let ran: [String] = properties.filter { max($0.held, $0.violated, $0.unknown) > 0 }.map(\.name)
     let runs: UInt64? = review.runsForValues[judged.scenario]
+    // A runner that cannot reorder its tests ignores that variation.
+    let ignored: String? =
+      judged.tally?.suite?.hasSeveralOrders == true ? nil : ReachTally.orderOfTests
     return Untested(
       scenario: judged.scenario, values: tally.undrawn.map(\.setting),
       checkers: Self.distinct(tally.undrawn.flatMap(\.checkers)).filter { !ran.contains($0) },
       runs_for_values: tally.undrawn.isEmpty ? nil : runs, faults: tally.idle.map(\.kind),
-      unreached: tally.counts.filter { $0.count == 0 }.map(\.name))
+      unreached: tally.counts.filter { $0.count == 0 || $0.name == ignored }.map(\.name))
   }
 
   /// What is untested, for people.
@@ -106,10 +109,13 @@ package struct ReachReport {
 
   private static func sentences(aboutFaultsIn gaps: Untested) -> [String] {
     let runtimes: [String] = gaps.unreached.filter { $0.hasPrefix(ReachTally.preemption) }
-    var rest: [String] = gaps.unreached.filter { !runtimes.contains($0) }
+    let variations: [String] = gaps.unreached.filter { $0.hasPrefix(ReachTally.variation) }
+    var rest: [String] = gaps.unreached.filter { !(runtimes + variations).contains($0) }
     var groups: [String] = line(
       "threads that could not be preempted in the application's code",
       naming: runtimes.map { String($0.dropFirst(ReachTally.preemption.count)) })
+    let unvaried: [String] = variations.map { String($0.dropFirst(ReachTally.variation.count)) }
+    if !unvaried.isEmpty { groups.append("not varied: " + unvaried.joined(separator: ", ")) }
     for measure in Measure.allCases {
       guard let prefix = measure.prefix else { continue }
       let names: [String] = rest.filter { $0.hasPrefix(prefix) }

@@ -51,6 +51,7 @@ final class Cluster {
     log = ClusterLog(of: ids, recording: context.recording, heal: heal)
     verdicts = Verdicts(options, log: log)
     for action in options.actions { reach.expect("action \(action.name)") }
+    options.machine?.count(in: reach)
     let users: [String] = ids.map { options.programs[options.role(of: $0)].user }
     do throws(ProgramFailure) {
       let head: TapeHead = try TapeHead(

@@ -9,7 +9,7 @@ struct Installer {
   private var verdicts: Verdicts { cluster.verdicts }
 
   func installFiles(of node: HostedNode) {
-    let plan: HostPlan = cluster.options.plan
+    let plan: HostPlan = cluster.options.plan.unvaried
     guard node.host.install(plan.copies(of: node.program.files)) else {
       let missing: String = Sentence.list(node.program.sources.filter { !plan.hasFile("./" + $0) })
       let what: String = node.host.uncopiedPath ?? (missing.isEmpty ? "its files" : missing)

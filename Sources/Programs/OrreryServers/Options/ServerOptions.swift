@@ -50,6 +50,10 @@ struct ServerOptions: Sendable {
   @Boxed private(set) var control: ControlOptions
   /// The files in `variables`; nil without that key.
   private(set) var variableFiles: [String]?
+  /// What the seeds may vary about the machines; nil if they vary nothing.
+  @Boxed private(set) var variations: VariationOptions?
+  /// What the seed of one run has drawn of that.
+  @Boxed var machine: VariedMachine?
   /// How many consecutive seeds have the same boot.
   private(set) var runsPerBoot: UInt64 = 1
 
@@ -149,6 +153,7 @@ struct ServerOptions: Sendable {
       } ?? []
     omissions = try section.optional("not_carried_over")?.words() ?? []
     if let value = section.optional("severity") { severity = try WarningLevels(value) }
+    variations = try section.optional("variations")?.object(VariationOptions.init)
     try read(supervision: &section)
   }
 

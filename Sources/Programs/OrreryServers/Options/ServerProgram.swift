@@ -35,6 +35,8 @@ struct ServerProgram: Hashable, Sendable {
   var inherited: [String]?
   /// Whether it also gets the variables that make test runners name every test and ignore cached results.
   var hasRunnerVariables: Bool = false
+  /// The order and the selection of tests that a run's seed has drawn for its runner.
+  var suite: SuitePlan = SuitePlan()
   var user: String = "orrery"
   /// Paths in the scenario's folder that are copied into the node's directory.
   var files: [String] = []
@@ -172,7 +174,8 @@ struct ServerProgram: Hashable, Sendable {
     return ServerCommand(
       written: written,
       words: HTTPClient.words(for: written)
-        ?? written.map { substitution.apply(to: $0, with: all) },
+        ?? adjusted(
+          written.map { substitution.apply(to: $0, with: all) }, isMain: written == command),
       environment: addingRunnerVariables(
         to: ServerEnvironment.variables(inheriting: inherited)
           + all.map { "\($0.name)=\($0.text)" }), replies: replies)
@@ -197,12 +200,18 @@ struct ServerProgram: Hashable, Sendable {
           + own.map { "\($0.name)=\(interpolating($0.text, given))" }), replies: replies)
   }
 
+  private func adjusted(_ words: [String], isMain: Bool) -> [String] {
+    isMain ? suite.adjusting(words) : words
+  }
+
   /// Joins the runners' variables with the values in an environment, in which the later of two entries counts.
   private func addingRunnerVariables(to entries: [String]) -> [String] {
-    guard hasRunnerVariables else { return entries }
+    let variables: [RunnerVariable] =
+      (hasRunnerVariables ? RunnerCommands.variables : []) + suite.variables
+    guard !variables.isEmpty else { return entries }
     let own: EnvironmentChange = EnvironmentChange(setting: entries)
     return entries
-      + RunnerVariable.assignments(of: RunnerCommands.variables) {
+      + RunnerVariable.assignments(of: variables) {
         own.value(of: $0, inheriting: image == nil ? StoredVariables.value(of: $0) : nil)
       }
   }

@@ -22,6 +22,8 @@ final class SimulatedKernel {
   var streams: Streams
   var memory: MemoryAccount
   var hasHadTurn: Bool = false
+  /// The instant before which no thread of the program runs.
+  var heldUntil: ProgramInstant = .distantPast
   var retries: RetryStreak = RetryStreak()
   var prompt: DebuggerPrompt = DebuggerPrompt()
   /// Why the program has ended or has to be killed; nil while it runs.
@@ -49,7 +51,7 @@ final class SimulatedKernel {
 
   /// Starts the program, which is then stopped after its exec.
   init(_ launch: Launch, seed: UInt64, switching: UInt64, on host: Host?) throws(ProgramFailure) {
-    (self.host, randomness) = (host, ProgramRandomness(seed: seed))
+    (self.host, randomness) = (host, ProgramRandomness(seed: seed, sources: host?.randomSources))
     isSetup = launch.isSetup
     clock = VirtualClock(
       randomness: randomness, epoch: host?.plan.epoch ?? CalendarTime.usual.nanoseconds)

@@ -21,6 +21,8 @@ struct CampaignExtent {
   var tolerated: [String] = []
   /// See `CampaignOptions.forecast`.
   let forecast: (TimeInterval) -> String?
+  /// See `CampaignOptions.causes`.
+  let causes: TestCauses?
   private let mostFailures: Int
   /// How many seconds shrinking may take for each finding.
   private let secondsToShrink: TimeInterval
@@ -36,7 +38,7 @@ struct CampaignExtent {
     mostFailures = options.mostFailures ?? .max
     secondsToShrink = options.timeToShrink?.timeInterval ?? 0
     (callersReasonToStop, forecast) = (options.reasonToStop, options.forecast)
-    behaviours = (0, began)
+    (behaviours, causes) = ((0, began), options.causes)
     seeds =
       options.seeds ?? earlier.flatMap { CampaignSeeds(option: $0.header.seeds) }
       // This is a campaign's only use of real randomness, and its header says what was drawn.
@@ -60,7 +62,14 @@ struct CampaignExtent {
       secondsToShrink * Double(result.groups.count),
       (limits.seconds ?? 0) * Self.largestShareOfShrinking)
     if let deadline, now + reserve >= deadline { return "the rest of its time is for shrinking" }
-    let failures: Int = result.groups.count { !$0.example.isAmong(tolerated) }
+    if let deadline, let causes,
+      now + causes.reserve(for: result, of: limits.seconds ?? 0) >= deadline
+    {
+      return "the rest of its time is for finding causes"
+    }
+    let failures: Int = result.groups.count {
+      !$0.example.isAmong(tolerated) && causes?.mayBeSensitiveToLoad($0) != true
+    }
     if failures >= mostFailures { return "enough distinct failures" }
     if let patience = limits.quiet_seconds, now.timeIntervalSince(behaviours.since) >= patience {
       return "nothing new for \(Int(patience)) s"

@@ -56,6 +56,18 @@ struct CampaignLoop {
     results?.save(standing, isOver: !Interrupt.isRequested && !servers.edits.hasFound)
   }
 
+  /// Finds the causes of the failures, if the campaign is one of `orrery test`, and records them.
+  mutating func findCauses(recordingIn results: ResultsFile?) {
+    guard let causes = extent.causes, !servers.edits.hasFound else { return }
+    let isOver: Bool = !Interrupt.isRequested
+    let found: [(signature: String, cause: FailureCause)] = causes.find(
+      in: standing.result, of: files[0])
+    // After an edit, the reruns have tested other code.
+    guard !found.isEmpty, !servers.edits.check() else { return }
+    for (signature, cause) in found { standing.note(cause, of: signature) }
+    results?.save(standing, isOver: isOver)
+  }
+
   /// Runs every scenario, each a test of the same cluster, from the same boots; returns a result for each test.
   ///
   /// A branch from a boot's snapshot equals the run from the start, so the seed of one test replays without the others.
@@ -124,6 +136,7 @@ struct CampaignLoop {
   ) -> [CampaignResult.Group] {
     let file: ScenarioFile = files[run.scenario]
     if file.realTimeNotice == nil { sample.add(outcome, of: run) }
+    extent.causes?.add(outcome)
     let new: [CampaignResult.Group] = standing.addFindings(
       of: reruns.verifying(outcome, of: file), in: run)
     guard file.runsServers, outcome.finding != nil else { return new }

@@ -64,6 +64,8 @@ struct CampaignOptions {
   var printsHeading: Bool = true
   /// Gets the seconds until the first run had ended, and returns a line for stderr about the time to expect, or nil.
   var forecast: (TimeInterval) -> String? = { _ in nil }
+  /// For a campaign of `orrery test`, what follows its runs and then finds the causes of their failures.
+  var causes: TestCauses?
   /// For a campaign of `orrery test`, the command that all reports give for repeating a run.
   var testReplay: TestReplayCommand?
 

@@ -111,7 +111,7 @@ struct CampaignHeader: Codable {
     }
     let run = example(of: group)
     guard group.example.isExhaustion, !run_limits.isEmpty else {
-      return test?.text(for: group.example) ?? replay(run)
+      return test?.text(for: group) ?? replay(run)
     }
     // A run that was ended for its time or memory does not fail without the same limits.
     return command(of: [run.scenario], seeds: CampaignSeeds.range(run.seed...run.seed).option)

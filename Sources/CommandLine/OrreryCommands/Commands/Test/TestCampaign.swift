@@ -1,5 +1,6 @@
 import Exploration
 import OrreryPlatform
+import OrreryServers
 import Reporting
 import Scenarios
 import Terminal
@@ -12,8 +13,8 @@ struct TestCampaign {
   private static let unlimitedRuns: Int = 1_000_000_000
   /// Without `--runs` or `--for` the campaign ends after this time, so that a slow suite gets an answer soon.
   private static let defaultSeconds: TimeInterval = 60
-  /// The default time limit only applies after this many runs, which include two seeds that starve a thread.
-  private static let leastRuns: Int = 8
+  /// The default time limit only applies after this many runs, which try every variation.
+  private static let leastRuns: Int = Int(VariationRound.length)
   /// Without `--seed` the first seed is drawn from this range, so that replay commands are short.
   private static let firstSeeds: ClosedRange<UInt64> = 1...0xffff_ffff
 
@@ -71,13 +72,17 @@ struct TestCampaign {
     options.limits.runs = nil
     options.printsHeading = false
     options.testReplay = replayCommand
+    options.causes = TestCauses(
+      of: try context.product.scenario(path), jobs: options.jobs, in: context)
     return options
   }
 
   private func firstSeed(given seeds: CampaignSeeds?) -> UInt64 {
-    guard case .drawn(let base)? = seeds else { return UInt64.random(in: Self.firstSeeds) }
+    guard case .drawn(let base)? = seeds else {
+      return VariationRound.calmSeed(near: UInt64.random(in: Self.firstSeeds))
+    }
     return context.arguments[.seedFrom] == nil
-      ? base : Self.firstSeeds.lowerBound + base % Self.firstSeeds.upperBound
+      ? base : VariationRound.calmSeed(near: base % Self.firstSeeds.upperBound)
   }
 
   /// Returns why a campaign without `--runs` or `--for` has to stop, or nil if it may go on.
@@ -92,6 +97,8 @@ struct TestCampaign {
     let options: [String] = [OptionName<String>.with, .faults].flatMap { option in
       context.arguments[option].map { ["--\(option.text)", $0] } ?? []
     }
-    return TestReplayCommand(options: options + ["--date", date], command: context.arguments.words)
+    return TestReplayCommand(
+      options: options + TestVariations.givenOptions(in: context) + ["--date", date],
+      command: context.arguments.words)
   }
 }

@@ -14,7 +14,7 @@ import Text
 struct TestCommand {
   /// The seed of the run that measures how long a suite takes.
   ///
-  /// It starves no thread, which would stretch that time.
+  /// It stalls no thread, which would stretch that time.
   private static let calmSeed: UInt64 = 1
 
   let context: CommandContext
@@ -27,6 +27,7 @@ struct TestCommand {
     // The user has typed the command, and so allowed it.
     ProgramPermission.trustsNamedScenarios.store(true, ordering: .relaxed)
     let chosenDate: String? = try TestDate.given(in: context)
+    let variations: TestVariations = try TestVariations(context)
     let base: JSON5Value = try servers()
     let runner: TestRunner = TestRunner(
       of: context.arguments.words, with: TestScenario.environment(of: base), in: context)
@@ -38,8 +39,11 @@ struct TestCommand {
     var scenario: TestScenario = TestScenario(
       of: prepared.simulated, named: context.arguments.words[0], on: date, around: base)
     if let preset = context.arguments[.faults] {
+      scenario.vary(by: .object(of: []))
       scenario.addFaults(of: preset, lasting: try length(of: scenario))
     }
+    // The faults are placed before this, so that a replay with fewer variations has the same ones.
+    scenario.vary(by: variations.section(from: date))
     let path: String = try scenario.write()
     let campaign: TestCampaign = TestCampaign(context, date: date, native: prepared.native)
     if prepared.isBuilt {

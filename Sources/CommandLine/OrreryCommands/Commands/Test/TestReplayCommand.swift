@@ -6,8 +6,8 @@ import Terminal
 ///
 /// It names no file of Orrery's, so it also works in another checkout, and it builds the tests anew.
 struct TestReplayCommand: Codable {
-  /// The options of `orrery test` that decide a run.
-  let options: [String]
+  /// The options of `orrery test` that decide a run, each followed by its value.
+  private(set) var options: [String]
   /// The user's test command as it is typed into a shell, with each secret spelled as its variable.
   private let command: String
 
@@ -18,7 +18,7 @@ struct TestReplayCommand: Codable {
 
   /// The command for a seed; `test` names the failed test whose story it is to tell.
   func text(seed: UInt64, test: String? = nil) -> String {
-    let choice: [String] = test.map { $0.hasPrefix("-") ? ["--test=" + $0] : ["--test", $0] } ?? []
+    let choice: [String] = test.map { Self.words(for: .test, $0) } ?? []
     return text(adding: ["--replay", SeedText.format(seed)] + choice)
   }
 
@@ -27,9 +27,24 @@ struct TestReplayCommand: Codable {
     CommandText.line(["test"] + options + more + ["--"], permissions: []) + " " + command
   }
 
-  /// The command that repeats the example of a finding, and names its test unless that is the run's first finding.
-  func text(for finding: Finding) -> String {
+  /// The command that shows a finding: with only what its cause needs, if that is known.
+  ///
+  /// Otherwise it repeats the example, and names its test unless that is the run's first finding.
+  func text(for group: CampaignResult.Group) -> String {
+    if let cause = group.cause {
+      var reduced: TestReplayCommand = self
+      // The cause's options take the place of the user's.
+      reduced.options = stride(from: 0, to: options.count - 1, by: 2)
+        .filter { !cause.replayOptions.contains(options[$0]) }.flatMap { options[$0...($0 + 1)] }
+      return reduced.text(adding: ["--replay", SeedText.format(cause.seed)] + cause.replayOptions)
+    }
+    let finding: Finding = group.example
     let test: FailedTest? = finding.isFurther == true ? finding.subject?.test : nil
     return text(seed: finding.seed, test: test?.furtherTests == nil ? test?.fullName : nil)
+  }
+
+  /// An option with a value, which may begin with a dash.
+  static func words(for option: OptionName<String>, _ value: String) -> [String] {
+    value.hasPrefix("-") ? ["--\(option.text)=\(value)"] : ["--\(option.text)", value]
   }
 }

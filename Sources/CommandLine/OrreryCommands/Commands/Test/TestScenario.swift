@@ -52,6 +52,13 @@ struct TestScenario {
       })
   }
 
+  /// Sets what the seeds vary about the machine.
+  mutating func vary(by section: JSON5Value) {
+    guard let system = document[["system"]], let options = system[["options"]] else { return }
+    document = document.setting(
+      "system", to: system.setting("options", to: options.setting("variations", to: section)))
+  }
+
   /// A preset fits its faults into the chaos phase, so that gets the length of the tests.
   ///
   /// It is rounded up to a power of two, so that a small edit seldom moves the faults.

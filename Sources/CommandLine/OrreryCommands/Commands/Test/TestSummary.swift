@@ -1,5 +1,6 @@
 import Exploration
 import Reporting
+import Supervisor
 import Terminal
 
 /// Prints the answer of `orrery test`: the counts, a row for each failing test, and what was and was not tested.
@@ -37,12 +38,19 @@ struct TestSummary {
       context.palette.apply(style, to: counts)
         + " (\(TextLayout.counted(review.result.runs, noun: "run")), \(effort))")
     if let doubt = table.doubt { text.write("doubt", sentences: ["\(PrintableText(doubt))."]) }
-    for row in rows.prefix(Self.mostRows) {
+    for (row, others) in Self.grouped(rows).prefix(Self.mostRows) {
       context.print()
       text.write(
         row.standing == .flaky ? "flaky" : "fails", lines: lines(of: row),
         style: row.isKnown == true ? .caution : .failure)
+      let names: [String] = others.map { "\($0.name), \($0.rate)" }
+      text.write(
+        "also",
+        lines: names.isEmpty
+          ? [] : ["with the same cause:"] + TextLayout.first(Self.mostRows, of: names).flatMap(wrap)
+      )
     }
+    writeLoadSensitiveRows()
     let notes: [(label: String, sentences: [String])] = notes
     if !notes.isEmpty { context.print() }
     for (label, sentences) in notes { text.write(label, sentences: sentences) }
@@ -51,18 +59,72 @@ struct TestSummary {
     }
   }
 
-  private func lines(of row: TestTable.Row) -> [String] {
-    let wrap = { (words: String) -> [String] in
-      words.isEmpty ? [] : TextLayout.wrap("\(PrintableText(words))", width: text.width)
+  /// The rows, each with the later ones that have its cause; tests that fail by chance have nothing in common.
+  private static func grouped(_ rows: [TestTable.Row]) -> [(
+    row: TestTable.Row, others: [TestTable.Row]
+  )] {
+    var groups: [(row: TestTable.Row, others: [TestTable.Row])] = []
+    var places: [String: Int] = [:]
+    for row in rows {
+      let cause: FailureCause? = row.examples.count == 1 ? row.examples[0].cause : nil
+      let isShared: Bool =
+        cause?.kinds.isEmpty == false
+        && cause?.kinds.contains { Variation(rawValue: $0)?.isRandomSource != false } == false
+      let key: String? = cause.flatMap { isShared ? "\(row.isKnown == true) \($0.text)" : nil }
+      if let key, let place = places[key] {
+        groups[place].others.append(row)
+      } else {
+        if let key { places[key] = groups.count }
+        groups.append((row, []))
+      }
     }
-    let examples: [String] = row.examples.prefix(Self.mostExamples).flatMap { example in
+    return groups
+  }
+
+  private func writeLoadSensitiveRows() {
+    let sensitive: [TestTable.Row] = table.loadSensitiveRows
+    guard !sensitive.isEmpty else { return }
+    context.print()
+    text.write(
+      "load",
+      lines: wrap(
+        "These fail only under a longer stall than --tolerance, and do not fail the command:"),
+      style: .caution)
+    for row in sensitive.prefix(Self.mostNames) {
+      let example: TestTable.Example? = row.examples.first
+      text.write(
+        "",
+        lines: wrap(row.name) + wrap(example?.cause?.line ?? "")
+          + [example?.replay].compactMap(\.self))
+    }
+    let omitted: Int = sensitive.count - Self.mostNames
+    text.write("", lines: omitted > 0 ? ["\(omitted) more, which --json and --junit list"] : [])
+  }
+
+  private func wrap(_ words: String) -> [String] {
+    words.isEmpty ? [] : TextLayout.wrap("\(PrintableText(words))", width: text.width)
+  }
+
+  private func lines(of row: TestTable.Row) -> [String] {
+    let examples: [String] = row.examples.prefix(Self.mostExamples).flatMap { example -> [String] in
       let obstacle: [String]? = example.obstacle.map {
         $0.lines.flatMap(wrap) + ["seed \(SeedText.format(example.seed))"]
       }
-      return wrap(example.text) + (obstacle ?? [example.replay])
+      let commands: [String] = [example.replay, example.cause?.nativeLine].compactMap(\.self)
+      return wrap(example.text) + wrap(example.cause?.line ?? "") + (obstacle ?? commands)
     }
     let state: String = row.isKnown.map { $0 ? "known: " : "new: " } ?? ""
     return wrap(row.name) + wrap(state + row.rate) + examples
+  }
+
+  /// How many tests have met a stall; nothing if the runner does not name its tests as they run.
+  private var stalls: [String] {
+    let count: Int = table.tests.count { $0.standing != .skipped }
+    return table.stalled == 0
+      ? []
+      : [
+        "\(TextLayout.grouped(table.stalled)) of \(TextLayout.counted(count, noun: "test")) met a stall"
+      ]
   }
 
   /// The first few names of the tests with a standing, as one sentence; none if there are no such tests.
@@ -82,7 +144,7 @@ struct TestSummary {
   }
 
   private var notes: [(label: String, sentences: [String])] {
-    let omitted: Int = rows.count - Self.mostRows
+    let omitted: Int = Self.grouped(rows).count - Self.mostRows
     let hits: [String] = review.result.faults.filter { $0.count > 0 }.map {
       "\($0.name) \($0.count)"
     }
@@ -99,7 +161,7 @@ struct TestSummary {
       ("fails", omitted > 0 ? ["\(omitted) more, which --json and --junit list"] : []),
       ("passes", names(of: .alwaysPasses) + partial + unnamedPasses),
       ("skipped", names(of: .skipped)),
-      ("faults", hits.isEmpty ? [] : [hits.joined(separator: ", ")]),
+      ("stalls", stalls), ("faults", hits.isEmpty ? [] : [hits.joined(separator: ", ")]),
       ("note", needsAdvice ? [advice] : []), ("untested", review.unexplored),
       ("undecided", names(of: .undecided) + gaps),
     ]

@@ -20,13 +20,18 @@ extension JUnitReport {
 
   private static func element(of test: TestTable.Test, in table: TestTable) -> JUnitSuite.Element {
     let rate: String = table.rate(of: test)
+    let text: String = [rate, test.cause?.line, table.replay(of: test), test.cause?.nativeLine]
+      .compactMap(\.self).joined(separator: "\n")
+    if test.standing == .sensitiveToLoad {
+      return JUnitSuite.Element(.skipped, message: "sensitive to load", text: text)
+    }
     if test.standing.isFailing {
       let isTolerated: Bool = test.isKnown == true && !table.review.failsOnKnown
       let message: String = test.tally.failure?.message ?? ""
       return JUnitSuite.Element(
         isTolerated ? .skipped : .failure,
         message: (isTolerated ? "known: " : "") + (message.isEmpty ? rate : message),
-        text: "\(rate)\n\(table.replay(of: test) ?? "")")
+        text: text)
     }
     if test.standing == .undecided {
       let message: String = "it fails for a reason that is Orrery's, and not the test's"

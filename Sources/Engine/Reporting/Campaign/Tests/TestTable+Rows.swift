@@ -12,6 +12,7 @@ extension TestTable {
     package let replay: String
     /// Why the seed does not repeat the run, if it does not.
     package var obstacle: ReplayObstacle?
+    package var cause: FailureCause?
   }
 
   /// A failing test, the failing tests without names, or a finding about the whole command.
@@ -31,8 +32,13 @@ extension TestTable {
   private static let longestReason: Int = 50
 
   /// The rows of all failures: the new before the known, and the flaky before the others.
-  package var rows: [Row] {
-    let failing: [Test] = tests.filter(\.standing.isFailing)
+  package var rows: [Row] { allRows.filter { $0.standing != .sensitiveToLoad } }
+
+  /// The rows of what fails only under longer stalls than the user tolerates.
+  package var loadSensitiveRows: [Row] { allRows.filter { $0.standing == .sensitiveToLoad } }
+
+  private var allRows: [Row] {
+    let failing: [Test] = tests.filter { $0.standing.isFailing || $0.standing == .sensitiveToLoad }
     let ofTests: [Row] = failing.indices.filter { !Self.failsOnlyWithSubtest(at: $0, in: failing) }
       .map { row(of: failing[$0]) }
     let rank = { (row: Row) -> Int in
@@ -60,13 +66,17 @@ extension TestTable {
     let passes: String? =
       alwaysPassing.map { item($0, "always passes", "always pass", "passed") }
       ?? item(least, "or more pass in each run", "or more pass in each run", nil)
+    let sensitive: [Row] = loadSensitiveRows
+    let unnamedFailures: Int =
+      sensitive.contains(where: \.isUnnamed) ? 0 : suite?.unnamedFailed.most ?? 0
     let known: Int = rows.count { $0.isKnown == true }
     return [
       item(count(.flaky), "flaky", "flaky", nil),
       item(count(.alwaysFails), "always fails", "always fail", "failed"),
       item(count(.failsWhenRun), "fails whenever it runs", "fail whenever they run", nil),
-      item(suite?.unnamedFailed.most ?? 0, "failed without a name", "failed without names", nil),
+      item(unnamedFailures, "failed without a name", "failed without names", nil),
       known > 0 ? (known == rows.count ? "all known" : "\(rows.count - known) new") : nil,
+      item(sensitive.count, "sensitive to load", "sensitive to load", nil),
       item(count(.undecided), "undecided", "undecided", nil), passes,
       item(count(.passesWhenRun), "passes whenever it runs", "pass whenever they run", nil),
       item(skipped, "skipped" + reason, "skipped" + reason, nil),
@@ -142,17 +152,19 @@ extension TestTable {
     otherwise fallback: [Example]
   ) -> Row {
     Row(
-      name: name, standing: failures < runs ? .flaky : .alwaysFails,
+      name: name,
+      standing: findings.areOnlySensitiveToLoad
+        ? .sensitiveToLoad : failures < runs ? .flaky : .alwaysFails,
       rate: rate(ofFailures: failures),
       examples: findings.isEmpty
         ? fallback : findings.map { example(of: $0, text: $0.example.plainDetail) },
-      isKnown: review.areKnown(findings))
+      isKnown: review.areKnown(findings.filter { !$0.isSensitiveToLoad }))
   }
 
   private func example(of group: CampaignResult.Group, text: String) -> Example {
     Example(
       text: text, seed: group.example.seed, replay: replay(group),
-      obstacle: group.example.replayObstacle)
+      obstacle: group.example.replayObstacle, cause: group.cause)
   }
 
   /// The first failure in a tally, for a test without a finding of its own.

@@ -17,6 +17,8 @@ package struct TestTable {
     case skipped
     /// It failed only for reasons that are Orrery's.
     case undecided
+    /// It failed only under longer stalls than the user tolerates.
+    case sensitiveToLoad = "sensitive_to_load"
 
     package var isFailing: Bool { self == .flaky || self == .alwaysFails || self == .failsWhenRun }
   }
@@ -31,6 +33,9 @@ package struct TestTable {
     package let findings: [CampaignResult.Group]
     /// Whether the baseline has all of those findings; nil without a baseline, and for a test that never failed.
     package let isKnown: Bool?
+
+    /// What its first failure needs; nil if that was not searched for.
+    package var cause: FailureCause? { findings.first { !$0.standsForFurtherTests }?.cause }
   }
 
   /// The named tests, in the order of their groups and names.
@@ -52,7 +57,9 @@ package struct TestTable {
 
   package init(of judged: CampaignResult.Judged, in review: CampaignReview) {
     let result: CampaignResult = review.result
-    let groups: [CampaignResult.Group] = result.groups.filter { $0.scenario == judged.scenario }
+    let groups: [CampaignResult.Group] = (result.groups + result.loadSensitiveGroups).filter {
+      $0.scenario == judged.scenario
+    }
     let all: [TestTally] = judged.tally?.tests ?? []
     (self.review, scenario, suite) = (review, judged.scenario, judged.tally?.suite)
     unnamed = all.first(where: \.name.isEmpty)
@@ -77,8 +84,10 @@ package struct TestTable {
         name: tally.isFromReport == true
           ? tally.id.dotted : isUnique ? tally.name : "\(tally.name) (\(tally.group))",
         standing: review.testsThatPassNatively.contains(tally.id)
-          ? .undecided : Self.standing(of: tally, in: runs, namesPasses: namesPasses),
-        findings: findings, isKnown: review.areKnown(findings))
+          ? .undecided
+          : findings.areOnlySensitiveToLoad
+            ? .sensitiveToLoad : Self.standing(of: tally, in: runs, namesPasses: namesPasses),
+        findings: findings, isKnown: review.areKnown(findings.filter { !$0.isSensitiveToLoad }))
     }
     let failing: [TestTally] = named.filter { $0.failed > 0 }
     otherFindings = groups.filter { group in
@@ -132,8 +141,11 @@ package struct TestTable {
     guard runs > 1 else { return suite.passed.least }
     guard suite.unnamedFailed.most == 0 else { return nil }
     return max(
-      0, suite.attempted.most - tests.count { $0.standing.isFailing || $0.standing == .undecided })
+      0, suite.attempted.most - tests.count { $0.tally.failed > 0 || $0.standing == .undecided })
   }
+
+  /// How many of the named tests have met a stall in some run.
+  package var stalled: Int { tests.count { $0.tally.stalled != nil } }
 
   /// How many tests no run has attempted, including the most that one run has skipped without naming them.
   package var skipped: Int {
@@ -171,7 +183,13 @@ extension TestTally {
   }
 }
 
+extension [CampaignResult.Group] {
+  var areOnlySensitiveToLoad: Bool { !isEmpty && allSatisfy(\.isSensitiveToLoad) }
+}
+
 extension CampaignResult.Group {
+  var isSensitiveToLoad: Bool { cause?.isBeyondTolerance == true }
+
   /// Whether this is the one finding of all failed tests beyond the limit on a run's findings.
   var standsForFurtherTests: Bool { example.subject?.test?.furtherTests != nil }
 }

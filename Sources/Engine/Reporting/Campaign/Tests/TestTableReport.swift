@@ -21,6 +21,7 @@ enum TestTableReport {
       let skipped: Int
       let undecided: Int
       let not_reached: Int?
+      let stalled: Int
     }
 
     let scenario: String
@@ -35,6 +36,7 @@ enum TestTableReport {
     let signatures: [String]?
     let known: Bool?
     let replay: String?
+    let cause: CauseReport?
 
     init(_ test: TestTable.Test, in table: TestTable) {
       let tally: TestTally = test.tally
@@ -45,13 +47,14 @@ enum TestTableReport {
         passed_on_retry: tally.runs(with: .passedOnRetry),
         unfinished: tally.runs(with: .unfinished),
         skipped: tally.runs(with: .skipped), undecided: tally.runs(with: .undecided),
-        not_reached: table.runsThatMissed(test))
+        not_reached: table.runsThatMissed(test), stalled: tally.stalled ?? 0)
       failure_rate = Double(tally.failed) / Double(max(1, table.runs, tally.failed))
       seeds = tally.failingSeeds.map(RunReport.seedText)
       message = tally.failure.flatMap { $0.message.isEmpty ? nil : $0.message }
       skip_reason = tally.skipReason
       signatures = test.findings.isEmpty ? nil : test.findings.map(\.example.signature)
       (known, replay) = (test.isKnown, table.replay(of: test))
+      cause = test.cause.map(CauseReport.init)
     }
   }
 

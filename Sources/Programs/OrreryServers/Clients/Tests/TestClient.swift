@@ -1,3 +1,4 @@
+import Determinism
 import OrreryCapture
 import OrreryRunners
 import OrreryTCP
@@ -29,6 +30,7 @@ extension TestClient {
   func read(_ step: ProgramStep, lines: inout [String], at now: Int64) {
     if let capture = node.host.capture { deadline.output.log.timeline?.step(to: capture.stamp()) }
     for line in step.unmasked(lines) { deadline.output.add(line) }
+    for name in step.stalledTests { group.stalledTests[name] = true }
     deadline.output.log.timeline?.note(unended: step.unendedLength)
   }
 

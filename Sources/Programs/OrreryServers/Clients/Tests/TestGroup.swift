@@ -13,6 +13,8 @@ final class TestGroup: ClientGroup {
   /// How many tests they have run and skipped; nil unless one of them has told.
   private var count: TestCount?
   var serverUse: ServerUse
+  /// The names of the tests during which a stall began.
+  var stalledTests: SortedMap<String, Bool> = SortedMap()
   private var tests: [any TestClient] = []
 
   init(in cluster: Cluster, making make: (HostedNode, TestGroup) -> (any TestClient)?) {
@@ -29,7 +31,13 @@ final class TestGroup: ClientGroup {
 
   func addFigures(to caveats: inout Caveats) {
     serverUse.report(to: &caveats)
-    caveats.tests = results.combinedByName
+    caveats.tests = results.combinedByName.map { result in
+      var result: TestResult = result
+      if stalledTests.contains(key: (result.logName ?? result.id).name) {
+        result.hasMetStall = true
+      }
+      return result
+    }
     guard let count else { return }
     caveats.metrics.append(Metric("tests that ran", hits: count.ran, of: count.ran + count.skipped))
   }

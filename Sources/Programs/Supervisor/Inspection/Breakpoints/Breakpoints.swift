@@ -59,14 +59,17 @@ struct Breakpoints {
   ) {
     thread.process.code.removeAll { $0.addresses.overlaps(addresses) }
     let withRare: Bool = countsRareFunctions(of: thread)
-    guard withRare || hasOtherUse, let table = FunctionTable.of(file, isProgram: isProgram) else {
+    let isPreempted: Bool = preempts && !thread.process.traits.isTool
+    guard withRare || isPreempted || failpoints.hasMarks || coverage != nil,
+      let table = FunctionTable.of(file, isProgram: isProgram)
+    else {
       return
     }
     var code = LoadedCode(table: table, addresses: addresses, shift: addresses.lowerBound - offset)
     let offsets: [Int] = failpoints.offsets(in: table, withRare: withRare)
     let all: [Int] = (offsets + (coverage?.unreached(in: table) ?? [])).sorted()
     code.plant(at: all.compactMap { table.byOffset[$0] }, in: thread)
-    if preempts { code.sites = table.sites(in: file) }
+    if isPreempted { code.sites = table.sites(in: file) }
     thread.process.code.append(code)
     thread.process.threadsSeen = 0
   }

@@ -87,6 +87,7 @@ extension CallHandler {
     if thread.call?.hasWaited == false {
       let deadline: ProgramInstant? = timeout().flatMap(clock.deadline)
       thread.call?.deadline = deadline
+      if let deadline { thread.call?.timeout = deadline - clock.now }
     }
     return thread.call?.deadline.map { $0 <= clock.now } ?? false
   }

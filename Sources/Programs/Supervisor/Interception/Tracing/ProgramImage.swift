@@ -75,7 +75,7 @@ struct ProgramImage {
     guard var stack = InitialStack(of: thread), let random = stack.values[.random] else {
       return nil
     }
-    thread.write(all: randomness.bytes(count: 16), to: Pointer(random))
+    thread.write(all: randomness.bytes(count: 16, isHashSeed: true), to: Pointer(random))
     var addresses: AddressLayout = AddressLayout(
       of: mappings, stack: stack, draw: randomness.draw(.layout), by: inject)
     addresses.moveProgram(notingIn: &stack)

@@ -10,6 +10,11 @@ extension TracedThread {
   /// How many more clock readings the process's vDSO answers without a trap; negative once a reading has trapped.
   var fastReadingsLeft: Int64 { process.clockAddress.flatMap { read($0) }?.readingsLeft ?? 0 }
 
+  /// Whether each of the thread's readings of the clock must stop in the supervisor.
+  func trapsEachReading(in kernel: SimulatedKernel) -> Bool {
+    load.trapsEachReading || kernel.stalls?.tests?.watchesReadings == true
+  }
+
   /// Advances the virtual clock for a trapped instruction such as `rdtsc`, after which the same thread keeps running.
   func chargeWithinTurn(by clock: VirtualClock, isPolling: Bool) {
     guard clock.charge(isPolling: isPolling) else { return }
@@ -26,14 +31,14 @@ extension TracedThread {
     let now: RawInstant = kernel.clock.reading(of: .monotonic)
     let offset: RawDuration = kernel.clock.reading(of: .wall) - now
     if call?.hasWaited == false, !isPolling, kernel.table.processes.count == 1,
-      !load.speedCheck.isActive,
+      !load.speedCheck.isActive, kernel.stalls?.tests?.watchesReadings != true,
       let last = process.publishedTime, now - last.now < Self.mostStaleness, offset == last.offset
     {
       return
     }
     process.publishedTime = (now, offset)
     var readings: Int64 = ProgramImage.fastReadings
-    if load.trapsEachReading {
+    if trapsEachReading(in: kernel) {
       readings = 0
     } else if load.countsFastReadings, case let left = fastReadingsLeft, left >= 0 {
       readings = left

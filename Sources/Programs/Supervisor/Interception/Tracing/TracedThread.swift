@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -22,6 +23,8 @@ final class TracedThread {
     /// Whether the thread has already had to wait in this call.
     var hasWaited: Bool = false
     var deadline: ProgramInstant?
+    /// How long the call may wait, if it has a `deadline`.
+    var timeout: Nanoseconds = .zero
     /// Whether the call is a non-blocking poll that the supervisor blocks briefly, because the program is busy-waiting
     /// with polls that find nothing.
     var isDozing: Bool = false

@@ -198,7 +198,8 @@ final class Tracer {
     guard !kernel.stallsAtHook(thread) else { return false }
     thread.process.sleepsInRow = thread.isIn(.nanosleep) ? thread.process.sleepsInRow + 1 : 0
     kernel.log?.begin(row, of: thread)
-    guard calls.isImmediate(row, in: context) else {
+    let beginsTest: Bool = kernel.stalls?.tests?.noteCall(of: thread, in: kernel) == true
+    guard calls.isImmediate(row, in: context), !beginsTest else {
       // A warm cache skips `setup`, so its calls would make the count depend on the machine.
       if !kernel.isSetup { kernel.host?.capture?.timedCalls += 1 }
       pacer.charge(thread, for: row, isPolling: calls.isPolling(row))
@@ -309,6 +310,11 @@ final class Tracer {
   private func prepareImage(of thread: TracedThread, isInExec: Bool = false) {
     thread.process.clockAddress = ProgramImage(thread: thread, on: kernel.host)
       .prepare(by: kernel.randomness, isInExec: isInExec)
+    if let stalls = kernel.stalls, let host = kernel.host {
+      let program: ProgramKind = ProgramKind(of: thread, in: host.layout)
+      thread.process.traits.isTool = program.isTool
+      if !program.isTool { stalls.tests?.noteProgram(named: program.name, in: kernel) }
+    }
     kernel.breakpoints?.loadProgram(of: thread)
     kernel.debugger?.noteExec(of: thread, in: kernel, watchedBy: watchdog)
   }

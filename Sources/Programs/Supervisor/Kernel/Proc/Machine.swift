@@ -9,7 +9,9 @@ struct Machine {
   let memory: Int
 
   init(of host: Host?) {
-    processors = host?.layout.settings.processors ?? host?.plan.processors ?? 1
+    processors =
+      host?.layout.settings.processors ?? host?.plan.conditions?.processors ?? host?.plan.processors
+      ?? 1
     memory = host.map { $0.limits.memory << 20 } ?? 8 << 30
   }
 

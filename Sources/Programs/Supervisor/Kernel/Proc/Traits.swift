@@ -35,6 +35,8 @@ struct ProcessTraits {
   /// The memory figures that `/proc/PID/stat` last reported for the process.
   var memory: MemoryMap.Totals?
   var largeMappings: LargeMappings?
+  /// Whether the process runs a compiler or a launcher, whose threads are never stalled.
+  var isTool: Bool = false
   /// Why no snapshot can be taken while this process lives, or nil if it prevents none; see `UnrestoredState`.
   var snapshotObstacle: String?
 }

@@ -17,6 +17,7 @@ extension Host {
       ]
     let usual: [String] =
       [Self.keyLogVariable + NodePaths.keyLog] + (trust == nil ? [] : NodeTrust.variables) + own
+      + zoneVariables
     launch.server = ((command.isOrrerysOwn ? [] : usual) + command.environment, command.replies)
     launch.server?.environment += command.hookVariables(in: plan)
     launch.path = container?.path(

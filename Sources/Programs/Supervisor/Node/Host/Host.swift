@@ -30,6 +30,10 @@ final class Host: ServerHost {
   /// The first data file outside the simulated disk that the node has synced, or else the first that it has written.
   var strayData: StrayData?
   var hasMetDiskFault: Bool = false
+  /// How far `TestStalls` has set the node's wall clock forward.
+  var wallStep: RawDuration = 0
+  /// How many programs the node has started.
+  private(set) var launches: UInt64 = 0
   let nodeIndex: Int
   let plan: HostPlan
   let instruments: Instruments
@@ -79,7 +83,7 @@ final class Host: ServerHost {
     )
     trust = NodeTrust(ofNode: nodeIndex, in: plan, at: annex + "/tls")
     failpoints = Failpoints(of: nodeIndex, in: plan.breakpoints, seed: own)
-    stalls = NodeStalls(of: nodeIndex, in: plan.breakpoints, seed: seed)
+    stalls = NodeStalls(of: nodeIndex, in: plan, seed: seed)
     stack = NetworkStack(node: nodeIndex, of: plan.zone, seeing: nameView, seed: own)
     files = NodeFiles(
       container?.layout ?? (plan.layouts.isEmpty ? NodeLayout() : plan.layouts[nodeIndex]),
@@ -89,6 +93,7 @@ final class Host: ServerHost {
     disk = Self.disk(at: root, with: files, beside: annex, of: plan, at: commons)
     mounts = commons?.mounts(in: files.layout, seed: own) ?? []
     joinCommons()
+    applyConditions()
   }
 
   /// Kills the node's programs before its files are removed.
@@ -168,6 +173,7 @@ final class Host: ServerHost {
 
   func launch(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure) {
     precondition(program == nil, "a node runs one program at a time")
+    launches += 1
     try files.mountLayer(of: self)
     if container != nil, commons != nil, layerDisk == nil, let layer = files.layer {
       layerDisk = LayerDisk(of: layer, beside: disk, isExt4: plan.isExt4)
@@ -190,7 +196,7 @@ final class Host: ServerHost {
     guard let seed else { return }
     let draw: Draw = Randomness(seed: seed).draw(.future, UInt64(nodeIndex))
     failpoints.drawAnew(from: draw.purpose(1).bits)
-    stalls.drawAnew(from: seed, by: plan.breakpoints)
+    stalls.drawAnew(from: seed, by: plan)
     program?.kernel.randomness.drawAnew(from: draw.purpose(2).bits)
   }
 
@@ -204,7 +210,8 @@ final class Host: ServerHost {
 
   func run(at now: RawInstant, wallClock: RawInstant) -> HostStep {
     var (step, syncsBefore) = (HostStep(), syncs.count)
-    (stack.now, disk.time, disk.hasChanged) = (now, (now, wallClock), false)
+    let wallClock: RawInstant = wallClock + wallStep
+    (stack.now, disk.time, disk.hasChanged) = (now, (now, fileTime(at: wallClock)), false)
     prepareSideDisks()
     for each in disks { each.writeBack() }
     nameView.now = now
@@ -259,7 +266,7 @@ final class Host: ServerHost {
     middlebox.losePower()
     stack = NetworkStack(
       node: nodeIndex, of: plan.zone, seeing: nameView, seed: draw.purpose(1).bits)
-    (stack.limits, stack.addresses) = (old.limits, old.addresses)
+    (stack.limits, stack.addresses, stack.quirks) = (old.limits, old.addresses, old.quirks)
     joinCommons()
     attachCapture()
     return loseUnsynced(by: draw, tears: tears)

@@ -1,3 +1,4 @@
+package import Determinism
 package import OrreryCapture
 package import OrreryImages
 import OrreryLinux
@@ -54,6 +55,8 @@ package struct HostPlan: Hashable, Sendable {
   /// What the nodes' wall clocks show when the cluster begins to boot, in nanoseconds since 1970.
   package var epoch: RawInstant = CalendarTime.usual.nanoseconds
   package var mocks: [MockPlan] = []
+  /// What the run's seed has drawn for the machines; nil unless the scenario asks for variations.
+  @Boxed package var conditions: MachineConditions?
 
   package init() {}
 }

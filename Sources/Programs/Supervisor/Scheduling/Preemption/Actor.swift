@@ -36,6 +36,7 @@ struct Actor {
   }
 
   var isGoroutine: Bool { goroutine != nil }
+  var goroutineIdentifier: Int? { goroutine?.identifier }
   var isFirst: Bool { goroutine?.identifier ?? thread.number == 1 }
   var name: String { goroutine.map { "goroutine \($0.identifier)" } ?? "thread \(thread.number)" }
 

@@ -19,10 +19,19 @@ final class NodeStalls {
   /// The most functions that are recorded as run by other threads while one thread is delayed; a failure's report names
   /// only the first few.
   private static let mostRivals: Int = 4
-  /// The IDs that stand in for a code location when a thread is delayed at its creation, before a time slice, or at a
-  /// server's restart.
-  private static let (birthKey, turnKey, restartKey): (UInt64, UInt64, UInt64) = (0, 1, 2)
+  /// The bits of a stall's key under a scenario with variations, where keys appear in replay commands.
+  private static let shortKey: UInt64 = (1 << 40) - 1
 
+  /// What stands in for a code location when a thread is delayed anywhere else than at a breakpoint.
+  enum Place: UInt64 {
+    case birth, turn, restart, timeout, reading, tick
+  }
+
+  /// The stalls of each test, which take the place of `slowness` under a scenario with variations.
+  private(set) var tests: TestStalls?
+  private let hasVariations: Bool
+  /// The lengths of the stalls that the scenario lists, by their keys; nil if it leaves them to the seed.
+  private let fixed: [UInt64: RawDuration]?
   var search: SiteSearch
   private var policy: StallPolicy
   private var slowness: Slowness?
@@ -35,10 +44,24 @@ final class NodeStalls {
   /// delayed thread or goroutine, and its end.
   private var open: [(index: Int, actor: UInt64, end: ProgramInstant)] = []
 
-  init(of node: Int, in plan: BreakpointPlan, seed: UInt64) {
+  init(of node: Int, in plan: HostPlan, seed: UInt64) {
     (self.node, draw) = (node, Self.draw(of: node, from: seed))
     (policy, search) = (StallPolicy(by: draw.purpose(1)), SiteSearch(by: draw.purpose(2)))
-    slowness = plan.slowNodes.contains(node) ? Slowness(of: seed) : nil
+    hasVariations = plan.conditions != nil
+    fixed = plan.conditions?.stalls.map { Dictionary($0.map { ($0.key, $0.length.count) }) { $1 } }
+    chooseLoad(by: plan, seed: seed)
+  }
+
+  private func chooseLoad(by plan: HostPlan, seed: UInt64) {
+    guard plan.breakpoints.slowNodes.contains(node) else { return }
+    tests = plan.conditions.map { TestStalls(for: self, under: $0, by: draw.purpose(3)) }
+    slowness = tests == nil ? Slowness(of: seed) : nil
+  }
+
+  /// Draws the stalls at breakpoints anew, and counts hits from zero, when another test begins.
+  func beginWindow(by draw: Draw) {
+    (self.draw, policy) = (draw, StallPolicy(by: draw.purpose(1)))
+    counts.removeAll(keepingCapacity: true)
   }
 
   private static func draw(of node: Int, from seed: UInt64) -> Draw {
@@ -47,11 +70,11 @@ final class NodeStalls {
 
   /// Redoes the random choices of how to delay threads from a run's own seed, when the run resumes from a boot that
   /// several seeds share.
-  func drawAnew(from seed: UInt64, by plan: BreakpointPlan) {
+  func drawAnew(from seed: UInt64, by plan: HostPlan) {
     draw = Self.draw(of: node, from: seed)
     policy = StallPolicy(by: draw.purpose(1))
     search.drawAnew(by: draw.purpose(2))
-    slowness = plan.slowNodes.contains(node) ? Slowness(of: seed) : nil
+    chooseLoad(by: plan, seed: seed)
   }
 
   /// Returns how long to delay a thread or goroutine (`actor`) that has reached a lock, call or memory access (`site`),
@@ -66,7 +89,8 @@ final class NodeStalls {
     noteRival(actor, in: site.function, of: kernel)
     let (count, hitDraw): (UInt64, Draw) = count(actor, at: site.key)
     let slow: Nanoseconds? =
-      isManaged ? slowness?.stall(atSiteOf: actor, by: hitDraw.purpose(4)) : nil
+      tests?.stall(atSiteOf: actor, at: kernel.clock.now, by: hitDraw.purpose(4))
+      ?? (isManaged ? slowness?.stall(atSiteOf: actor, by: hitDraw.purpose(4)) : nil)
     let wanted: Nanoseconds? =
       slow ?? policy.stall(of: actor, at: site, count: count, by: hitDraw, now: kernel.clock.now)
     return grant(
@@ -81,14 +105,25 @@ final class NodeStalls {
     let isSibling: Bool = thread.identifier != thread.process.identifier
     if isSibling { kernel.noteRuntime(of: thread, isPreempted: false) }
     // Go's threads are its runtime's, and its goroutines start at their sites.
-    guard slowness != nil, !isSibling || thread.process.code.first?.sites?.preemptionField == nil
+    guard canStarve(thread), !isSibling || thread.process.code.first?.sites?.preemptionField == nil
     else { return }
+    tests?.renewIfDue(in: kernel)
     let actor: Actor = Actor(thread)
-    let hitDraw: Draw = count(actor, at: Self.birthKey).hitDraw
+    let hitDraw: Draw = draw(for: actor, at: .birth)
+    if let tests {
+      let wanted: Nanoseconds? = tests.headStart(of: thread, by: hitDraw)
+      guard let length = grant(wanted, as: hitDraw.bits, to: actor, at: "at its start", in: kernel)
+      else { return }
+      return thread.stall(until: kernel.clock.now + length)
+    }
     slowness?.noteStart(of: thread, by: hitDraw)
     // First its parent comes to whatever that does next.
     guard slowness?.isSlow(thread) == true else { return }
     thread.stall(until: kernel.clock.now + Slowness.headStart)
+  }
+
+  private func canStarve(_ thread: TracedThread) -> Bool {
+    (slowness != nil || tests != nil) && !thread.process.traits.isTool
   }
 
   /// Delays a restarted server before its first instruction, for some seeds, and returns whether it did.
@@ -98,7 +133,7 @@ final class NodeStalls {
     guard let host = kernel.host, host.failpoints.hasBooted, host.plan.breakpoints.preempts,
       !host.plan.breakpoints.slowNodes.contains(node)
     else { return false }
-    let hitDraw: Draw = count(Actor(thread), at: Self.restartKey).hitDraw
+    let hitDraw: Draw = draw(for: Actor(thread), at: .restart)
     guard
       let length = grant(
         policy.stallOfRestart(by: hitDraw), as: hitDraw.bits, to: Actor(thread), at: "at its start",
@@ -114,14 +149,20 @@ final class NodeStalls {
     guard exchange(&kernel.hasHadTurn, with: true) else {
       return holdsRestart(of: thread, in: kernel)
     }
-    guard slowness != nil, !exchange(&thread.hasWaitedForTurn, with: false),
-      thread.call?.hasWaited != true || thread.call?.result != nil, kernel.table.threads.count > 1
+    guard canStarve(thread), !exchange(&thread.hasWaitedForTurn, with: false) else { return false }
+    guard kernel.clock.isStopped || tests?.delays(thread, in: kernel) != true else {
+      thread.hasWaitedForTurn = true
+      return true
+    }
+    guard thread.call?.hasWaited != true || thread.call?.result != nil,
+      kernel.table.threads.count > 1
     else { return false }
     releaseIfPolled(in: kernel)
     let (actor, call): (Actor, String?) = (Actor(thread), thread.call?.row.name)
-    let hitDraw: Draw = count(actor, at: Self.turnKey).hitDraw
-    let wanted: Nanoseconds? = slowness?.stall(
-      beforeTurnOf: thread, among: kernel.table.threads, by: hitDraw)
+    let hitDraw: Draw = draw(for: actor, at: .turn)
+    let wanted: Nanoseconds? =
+      tests?.stall(beforeTurnOf: thread, in: kernel, by: hitDraw)
+      ?? slowness?.stall(beforeTurnOf: thread, among: kernel.table.threads, by: hitDraw)
     let location: String = call.map { "at its call of `\($0)`" } ?? "between two system calls"
     guard let length = grant(wanted, as: hitDraw.bits, to: actor, at: location, in: kernel) else {
       return false
@@ -136,7 +177,7 @@ final class NodeStalls {
   /// This is needed because the waking thread may not be scheduled again before the woken one needs its work.
   func holds(_ thread: TracedThread, after treatment: Treatment, in kernel: SimulatedKernel) -> Bool
   {
-    guard slowness != nil, case .answer(let woken) = treatment, woken > 0,
+    guard canStarve(thread), case .answer(let woken) = treatment, woken > 0,
       thread.call?.row.name == "futex",
       thread.call?.result == nil
     else { return false }
@@ -157,33 +198,49 @@ final class NodeStalls {
     }
     thread.stall(until: kernel.clock.now)
     slowness?.end()
+    tests?.window.starved[thread.number] = 0
   }
+
+  /// Counts an arrival of a thread at a place, and returns the random value that is keyed by both and by the count.
+  func draw(for actor: Actor, at place: Place) -> Draw { count(actor, at: place.rawValue).hitDraw }
 
   private func count(_ actor: Actor, at site: UInt64) -> (count: UInt64, hitDraw: Draw) {
-    let key: SIMD2<UInt64> = SIMD2(site, actor.key)
+    let key: SIMD2<UInt64> = SIMD2(site, tests?.window.key(of: actor) ?? actor.key)
     let count: UInt64 = counts[key, default: 0] + 1
     counts[key] = count
-    return (count, draw.purpose(site).purpose(actor.key).purpose(count))
+    return (count, draw.purpose(site).purpose(key.y).purpose(count))
   }
 
-  private func grant(
-    _ wanted: Nanoseconds?, as key: UInt64, to actor: Actor, at location: @autoclosure () -> String,
-    in kernel: SimulatedKernel,
+  /// Returns the length of the stall with a key, which is `wanted` unless the run's stalls are given, and records it.
+  ///
+  /// `isOfNode` says that all threads of the node wait, and not only the actor.
+  func grant(
+    _ wanted: Nanoseconds?, as bits: UInt64, to actor: Actor, isOfNode: Bool = false,
+    isTick: Bool = false,
+    at location: @autoclosure () -> String, in kernel: SimulatedKernel,
     source: @escaping @Sendable () -> String? = { nil }
   ) -> Nanoseconds? {
     assert(wanted.map { $0 > .zero } ?? true, "a stall takes time")
     // A rerun has exactly the stalls that it was given.
-    let given: Nanoseconds?? = kernel.instruments.stalls.map { $0[key].map { Nanoseconds($0) } }
+    let key: UInt64 = hasVariations ? bits & Self.shortKey : bits
+    let given: Nanoseconds?? = (kernel.instruments.stalls ?? fixed).map {
+      $0[key].map { Nanoseconds($0) }
+    }
     guard let length = given ?? wanted else { return nil }
+    if !isTick { tests?.noteStall(in: kernel) }
     let location: String = location()
     kernel.log?.notePreemption(
       of: actor.thread, saying: "for \(length.count / 1_000) us \(location)")
     if let capture = kernel.host?.capture, capture.stalls.count < Self.mostRecorded {
       open.append((capture.stalls.count, actor.key, kernel.clock.now + length))
-      capture.stalls.append(
-        CapturedStall(key, of: actor.name, on: node, at: capture.stamp(), for: length.count) {
-          location + (source().map { " (\($0))" } ?? "")
-        })
+      let name: String = isOfNode ? "every thread" : actor.name
+      var stall: CapturedStall = CapturedStall(
+        key, of: name, on: node, at: capture.stamp(), for: length.count
+      ) {
+        location + (source().map { " (\($0))" } ?? "")
+      }
+      (stall.test, stall.isTick) = (tests?.window.test, isTick)
+      capture.stalls.append(stall)
     }
     return length
   }

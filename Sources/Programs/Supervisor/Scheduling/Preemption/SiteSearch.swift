@@ -70,6 +70,12 @@ struct SiteSearch {
     credit = Self.firstCredit * depth
   }
 
+  /// Forgets which functions have run and renews the credit, so that the next test is searched as the first was.
+  mutating func forget(drawingBy draw: Draw) {
+    (self.draw, reached, plainSites, draws) = (draw, [:], 0, 0)
+    credit = max(credit, Self.firstCredit)
+  }
+
   func hasReached(_ offset: Int, of table: SiteTable) -> Bool {
     reached[ObjectIdentifier(table)]?.known.contains(offset) == true
   }

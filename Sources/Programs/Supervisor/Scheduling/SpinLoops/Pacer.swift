@@ -36,7 +36,8 @@ struct Pacer {
   /// Adds the virtual-time cost of a system call to its thread's debt, and delays the thread before that call if the
   /// debt is large enough.
   func charge(_ thread: TracedThread, for row: SystemCall, isPolling: Bool) {
-    let isBatch: Bool = isPolling && !thread.load.trapsEachReading && thread.fastReadingsLeft < 0
+    let isBatch: Bool =
+      isPolling && !thread.trapsEachReading(in: kernel) && thread.fastReadingsLeft < 0
     kernel.clock.spend(
       thread.load.speedCheck.noteCall(isGetCPU: row.number == Self.getCPU, isPolling: isPolling))
     guard kernel.clock.charge(isPolling: isPolling) else { return }

@@ -196,6 +196,7 @@ struct SocketOptionCalls: ServerCallHandler {
       return .execute
     case (_, let file?) where file.socket.backlog != nil: return .failure(EINVAL)
     case (.countUnread, let file?):
+      file.socket.connection?.isMeasured = true
       count = file.socket.connection?.unreadCount ?? file.socket.datagrams.first?.payload.count
     case (.countUnsent, let file?): count = file.socket.connection?.outgoing.count
     }

@@ -47,7 +47,11 @@ struct SocketTransfers: ServerCallHandler {
   private func readStream(of file: SocketFile, into buffers: [IOVector], room: Int, flags: Int)
     -> Int?
   {
-    var done: Int = thread.call?.progress ?? 0
+    var (done, room): (Int, Int) = (thread.call?.progress ?? 0, room)
+    if flags & MSG_PEEK != 0 { file.socket.connection?.isMeasured = true }
+    if flags & MSG_WAITALL == 0, let connection = file.socket.connection {
+      room = file.stack.limit(ofRead: room, from: connection)
+    }
     while let connection = file.socket.connection, !connection.incoming.isEmpty, done < room,
       done == 0 || connection.distanceToMark != 0
     {
@@ -183,8 +187,12 @@ struct SocketTransfers: ServerCallHandler {
       return .failure(EPIPE)
     }
     noteUse(of: file.socket, for: .sending)
+    let mayWait: Bool = file.isBlocking && flags & MSG_DONTWAIT == 0
+    let limit: Int? = mayWait ? nil : file.stack.limitOfWrite()
     while connection.state == .established {
-      guard let (bytes, hasMore) = take(done, connection.room) else { return .failure(EFAULT) }
+      guard let (bytes, hasMore) = take(done, min(connection.room, limit ?? .max)) else {
+        return .failure(EFAULT)
+      }
       file.stack.attempts.note(writing: bytes, to: connection, at: file.stack.now)
       connection.write(bytes, wantsMore: hasMore)
       if !bytes.isEmpty { thread.load.noteSend() }
@@ -193,11 +201,9 @@ struct SocketTransfers: ServerCallHandler {
       if connection.isLocal, !bytes.isEmpty { kernel.scheduler.noteChange() }
       file.stack.push(connection)
       guard hasMore else { return .answer(done) }
-      if connection.room == 0 { break }
+      if connection.room == 0 || limit != nil { break }
     }
-    guard file.isBlocking, flags & MSG_DONTWAIT == 0 else {
-      return done > 0 ? .answer(done) : .failure(EAGAIN)
-    }
+    guard mayWait else { return done > 0 ? .answer(done) : .failure(EAGAIN) }
     thread.call?.progress = done
     let treatment: Treatment = wait(on: file, atMost: SO_SNDTIMEO) ?? .failure(EAGAIN)
     if case .hold = treatment { return treatment }

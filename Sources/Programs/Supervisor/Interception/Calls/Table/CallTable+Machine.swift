@@ -73,7 +73,7 @@ extension CallTable {
     rows: [
       SystemCall(
         "getrandom", [.received, .long, .bits], probe: "random_bytes",
-        all: .partial { RandomFile.fill($0.buffer(0), in: $0) },
+        all: .partial { RandomFile.fill($0.buffer(0), flags: $0[2], in: $0) },
         note: "The bytes are seeded. Flags are ignored, and a null buffer is no error."),
       SystemCall(
         "sched_getaffinity", [.identifier, .long, .address], probe: "processors",

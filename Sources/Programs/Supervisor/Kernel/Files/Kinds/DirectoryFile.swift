@@ -38,6 +38,7 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
       case .outside, nil:
         listing = Self.entries(of: copy, at: path, in: call)
         call.host.sightings?.noteListing(listing ?? [], of: path.whole, on: call.host)
+        listing = listing.map(call.host.ordered)
       }
     }
     guard let listing else { return .failure(ENOENT) }

@@ -6,6 +6,8 @@ import OrreryPlatform
 final class RandomFile: OpenFile {
   /// The device numbers of `/dev/random` (1:8) and `/dev/urandom` (1:9).
   static let devices: [dev_t] = [0x108, 0x109]
+  /// The most bytes that a runtime takes to seed its hash tables.
+  private static let longestHashSeed: Int = 32
 
   func read(_ access: FileAccess, in call: CallContext) -> Treatment {
     if case .buffer(let buffer) = access.transfer { return Self.fill(buffer, in: call) }
@@ -22,8 +24,12 @@ final class RandomFile: OpenFile {
   }
 
   /// Fills a program's buffer with seeded random bytes; like Linux, it gives at most 32 MiB in one call.
-  static func fill(_ buffer: IOVector, in call: CallContext) -> Treatment {
-    let bytes: [UInt8] = call.kernel.randomness.bytes(count: min(max(0, buffer.length), 1 << 25))
+  ///
+  /// `flags` are those of `getrandom`. Python, Rust and Ruby ask for a few bytes without blocking to seed their hashes.
+  static func fill(_ buffer: IOVector, flags: Int32 = 0, in call: CallContext) -> Treatment {
+    let bytes: [UInt8] = call.kernel.randomness.bytes(
+      count: min(max(0, buffer.length), 1 << 25),
+      isHashSeed: flags != 0 && buffer.length <= longestHashSeed)
     return call.answer(bytes.count, writingAll: bytes, to: buffer.base)
   }
 }

@@ -1,0 +1,92 @@
+import Exploration
+import OrreryCapture
+import OrreryPlatform
+import OrreryWorkers
+import ProtocolKit
+import Simulation
+import Supervisor
+import Terminal
+
+/// A run of a seed that has only some of what the seed draws.
+struct Trial: Hashable, Sendable {
+  var seed: UInt64
+  var choice: VariationChoice
+}
+
+/// Makes the reruns by which the causes of failures are found, each only once, until their time is over.
+///
+/// One rerun often answers a question about several tests.
+final class CauseReruns {
+  /// What a rerun has shown.
+  struct Result: Sendable {
+    /// The signatures of its findings, the first of which a replay tells about.
+    let signatures: [String]
+    let isUndecided: Bool
+    /// The tests in the order in which they began, by their names in the log.
+    let tests: [TestName]
+    let stalls: [CapturedStall]
+  }
+
+  /// When no further rerun may begin; nil for never.
+  var deadline: Date?
+  /// Whether a rerun was refused or cut off, after which no search can be finished.
+  private(set) var isExhausted: Bool = false
+  private(set) var count: Int = 0
+  private let file: ScenarioFile
+  private let context: CommandContext
+  private var known: [Trial: Result] = [:]
+  private var knownWithoutFaults: [UInt64: [String]] = [:]
+
+  init(of file: ScenarioFile, in context: CommandContext) {
+    var unbounded: ScenarioFile = file
+    // An abandoned rerun would go on beside the next one, so each is finished.
+    unbounded.limits.deadline = nil
+    (self.file, self.context) = (unbounded, context)
+  }
+
+  /// The result of a trial; nil if there is no time for it.
+  subscript(trial: Trial) -> Result? {
+    if let result = known[trial] { return result }
+    known[trial] = perform { [file] in
+      let capture: RunCapture = RunCapture(limit: 0)
+      let changed: ScenarioFile = file.running {
+        ($0.choice, $0.recording) = (
+          trial.choice, ServerRecording(capturing: false, details: capture)
+        )
+      }
+      let outcome: Outcome = changed.experiment.run(seed: trial.seed).outcome
+      return Result(
+        signatures: outcome.findings.map(\.signature), isUndecided: outcome.verdict == .unknown,
+        tests: outcome.testResults.inOrderOfLog.map { $0.logName ?? $0.id }, stalls: capture.stalls)
+    }
+    return known[trial]
+  }
+
+  /// Takes the result of one trial for that of another, which makes the same run.
+  func equate(_ trial: Trial, with other: Trial) { known[trial] = known[other] }
+
+  /// The signatures of the findings that a seed has without any of its faults; nil if there is no time for that.
+  func signaturesWithoutFaults(of seed: UInt64) -> [String]? {
+    if let signatures = knownWithoutFaults[seed] { return signatures }
+    knownWithoutFaults[seed] = perform { [file] in
+      let record: RunRecord = file.experiment.run(seed: seed)
+      let outcome: Outcome? = file.experiment.simulation?(seed).outcome(
+        of: record, without: Array(record.plan.entries.indices))
+      return (outcome ?? record.outcome).findings.map(\.signature)
+    }
+    return knownWithoutFaults[seed]
+  }
+
+  private func perform<Value: Sendable>(_ work: @escaping @Sendable () -> Value) -> Value? {
+    if Interrupt.isRequested || deadline.map({ Date() >= $0 }) == true { isExhausted = true }
+    guard !isExhausted else { return nil }
+    count += 1
+    let label: String = "finding causes, rerun \(count)"
+    let value: Value? = try? RunProgress.during(label, of: file, in: context) {
+      () throws(CommandFailure) in
+      try file.limits.watch(label) { .success(work()) }
+    }
+    isExhausted = value == nil
+    return value
+  }
+}

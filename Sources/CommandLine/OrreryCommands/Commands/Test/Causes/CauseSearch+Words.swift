@@ -1,0 +1,117 @@
+import Determinism
+import Exploration
+import OrreryCapture
+import OrreryLinux
+import OrreryRunners
+import OrreryServers
+import ProtocolKit
+import Supervisor
+import Terminal
+
+/// Puts the smallest failing run into words, and into commands that repeat it.
+extension CauseSearch {
+  /// A replay command lists at most so many stalls and tests; otherwise it repeats the whole seed.
+  private static let mostListed: Int = 8
+
+  /// The answer of a search that has not come to its end.
+  var unknown: FailureCause {
+    let reason: String =
+      lab.reruns.isExhausted ? "the time for reruns was over" : "a rerun did not fail"
+    return described("unknown; " + reason, as: [])
+  }
+
+  /// The cause that the smallest failing run shows.
+  var cause: FailureCause {
+    let (stalls, varied): ([CapturedStall], [Variation]) = (stalls, trial.choice.varied)
+    // Whatever runs earlier takes other numbers from a generator, and any stall needs a certain schedule.
+    let incidental: [Variation] =
+      (needsChance ? [.order, .addresses] : []) + (stalls.isEmpty ? [] : [.schedule, .addresses])
+    let named: [Variation] = varied.filter { !incidental.contains($0) }
+    let held: Nanoseconds = StallLengths.heldTime(by: stalls)
+    let clauses: [String] =
+      (stalls.isEmpty ? [] : [Self.words(for: stalls, lasting: held)])
+      + Self.clauses(of: lab.machine(of: trial), among: named)
+    let kind: [String] =
+      stalls.isEmpty ? [] : [held == .zero ? Variation.timeOfDay.rawValue : Self.stallKind]
+    var cause: FailureCause = described(
+      clauses.joined(separator: ", and "), as: kind + named.map(\.rawValue))
+    cause.stall = held == .zero ? nil : held
+    cause.isBeyondTolerance = held > lab.tolerance
+    cause.nativeCommand = stalls.isEmpty ? nativeCommand(running: []) : nil
+    return cause
+  }
+
+  static func clauses(of machine: VariedMachine, among variations: [Variation]) -> [String] {
+    machine.drawn.filter { variations.contains($0.variation) }.map(\.words)
+  }
+
+  private static func words(for stalls: [CapturedStall], lasting held: Nanoseconds) -> String {
+    guard held > .zero,
+      let longest = stalls.filter({ !$0.isTick }).max(by: { $0.length < $1.length })
+    else {
+      return held == .zero
+        ? "the clock passes a full second while the test runs"
+        : "the suite takes \(StallLengths.words(for: held)) longer"
+    }
+    // A function says more than the number of its thread.
+    let place: String =
+      longest.place().hasPrefix("in ") ? longest.place() : "\(longest.place()), of \(longest.actor)"
+    let length: String = StallLengths.words(for: held)
+    return stalls.count == 1
+      ? "a stall of \(length) \(place)"
+      : "\(stalls.count) stalls of \(length) in all, the longest \(place)"
+  }
+
+  /// A cause with the options that repeat the smallest failing run.
+  func described(_ text: String, as kinds: [String]) -> FailureCause {
+    var cause: FailureCause = FailureCause(text, kinds: kinds, seed: trial.seed)
+    let choice: VariationChoice = trial.choice
+    let list = { (texts: [String]) in
+      texts.isEmpty ? TestVariations.none : texts.joined(separator: ",")
+    }
+    let fixed: [FixedStall]? = choice.stalls.map { _ in
+      stalls.map { FixedStall(key: $0.key, length: Nanoseconds($0.length)) }
+    }
+    var signatures: [String]? = nil
+    if let fixed, fixed.count <= Self.mostListed, choice.tests.count <= Self.mostListed {
+      cause.replayOptions =
+        ["--vary", list(choice.varied.map(\.rawValue)), "--stalls", list(fixed.map(\.text))]
+        + choice.tests.flatMap { TestReplayCommand.words(for: .select, $0) }
+      signatures = lab.reruns[trial]?.signatures
+    } else {
+      cause.seed = failing[0].seed
+    }
+    let isFirst: Bool =
+      signatures.map { $0.first == finding.signature }
+      ?? (cause.seed == finding.seed && finding.isFurther != true)
+    if !isFirst, let test = finding.subject?.test, test.furtherTests == nil {
+      cause.replayOptions += TestReplayCommand.words(for: .test, test.fullName)
+    }
+    return cause
+  }
+
+  /// A shell command that gives the run's variations to some tests, or to all, on the user's machine; nil if none does.
+  func nativeCommand(running tests: [TestName]) -> String? {
+    let (machine, typed): (VariedMachine, [String]) = (
+      lab.machine(of: trial), lab.context.arguments.words
+    )
+    let varied: [Variation] = trial.choice.varied
+    // Go reads the clock without the C library, in which faketime replaces it.
+    let isGo: Bool = RunnerCommands.runner(of: typed) == RunnerCommands.runner(of: ["go", "test"])
+    let possible: [Variation] =
+      [.order, .timeZone, .processors] + (isGo ? [] : [.date, .timeOfDay])
+    guard varied.allSatisfy(possible.contains), !varied.isEmpty || !tests.isEmpty,
+      lab.context.arguments[.with] == nil
+    else { return nil }
+    let isPath = { (word: String) in MachinePath.isFile(word) || MachinePath.isFolder(word) }
+    let isWhole: Bool = tests.isEmpty && !varied.contains(.order)
+    guard
+      let command = isWhole
+        ? typed : machine.suite.nativeCommand(for: typed, running: tests, isPath: isPath)
+    else { return nil }
+    var words: [String] = machine.conditions.timeZone.map { ["env", "TZ=\($0)"] } ?? []
+    words += machine.conditions.processors.map { ["taskset", "-c", "0-\($0 - 1)"] } ?? []
+    if machine.conditions.dateShift > .zero { words += ["faketime", machine.start.description] }
+    return (words + command).map(CommandSecrets.current.typed).joined(separator: " ")
+  }
+}

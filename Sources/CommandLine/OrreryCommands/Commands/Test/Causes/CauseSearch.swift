@@ -1,0 +1,204 @@
+import Exploration
+import OrreryCapture
+import OrreryRunners
+import OrreryServers
+import ProtocolKit
+import Supervisor
+
+/// Finds what one failure needs, by repeating a failing run with ever less of what its seed has drawn.
+///
+/// Any change may move a race or a random number, and so remove a failure by chance. The search therefore looks for
+/// what is enough to bring the failure about on the usual machine, and not for what removes it.
+struct CauseSearch {
+  /// The names of the causes that are no variations.
+  static let (stallKind, faultKind): (String, String) = ("stall", "faults")
+  /// The number of failing seeds that are tried without stalls, before stalls are taken to be needed.
+  private static let seedsWithoutStalls: Int = 2
+  /// The number of other seeds that are tried to see whether a source of randomness alone brings the failure about.
+  private static let resamples: Int = 6
+  /// The number of passing seeds that are tried to see what mends a failure of the usual machine.
+  private static let passingSeeds: Int = 3
+  /// The variations in the order in which they are left out; of two that are each enough, the later one stays.
+  private static let suspects: [Variation] = [
+    .speed, .fileTimes, .shortTransfers, .ports, .processors, .packages, .timeOfDay, .timeZone,
+    .date, .listings, .order,
+    .schedule, .addresses, .randomBytes, .hashSeeds,
+  ]
+
+  let finding: Finding
+  let lab: CauseLab
+  /// The smallest run so far that shows the failure.
+  var trial: Trial
+  /// The runs of the campaign that show the failure.
+  let failing: [Trial]
+  private let passing: [UInt64]
+
+  init(
+    for finding: Finding, failingIn failing: [Trial], passingIn passing: [UInt64], in lab: CauseLab
+  ) {
+    (self.finding, self.failing, self.passing, self.lab, trial) = (
+      finding, failing, passing, lab, failing[0]
+    )
+  }
+
+  /// The failed test by its name in the log; nil if the failure is one of the whole command.
+  var test: TestName? {
+    guard let test = finding.subject?.test else {
+      return finding.subject?.interruptedTests?.first?.selectable
+    }
+    return test.furtherTests == nil ? test.logName.selectable : nil
+  }
+
+  mutating func run() -> FailureCause {
+    if lab.context.arguments[.faults] != nil {
+      guard let signatures = lab.reruns.signaturesWithoutFaults(of: trial.seed) else {
+        return unknown
+      }
+      guard signatures.contains(finding.signature) else {
+        return described(
+          "the injected faults; the replay names the deciding one", as: [Self.faultKind])
+      }
+    }
+    for start in failing.prefix(Self.seedsWithoutStalls)
+    where attempt({
+      $0 = start; $0.choice.stalls = []
+    }) { break }
+    if trial.choice.stalls?.isEmpty == true {
+      reduceVariations()
+    } else {
+      guard reduceStalls() else { return unknown }
+    }
+    resampleIfInDoubt()
+    let isUsual: Bool = trial.choice.varied.isEmpty && trial.choice.stalls?.isEmpty == true
+    if isUsual { return causeOnUsualMachine() }
+    if trial.choice.stalls?.isEmpty == true, trial.choice.varied.contains(.order), !needsChance,
+      let cause = causeInOrder()
+    {
+      return cause
+    }
+    let isFinished: Bool = !lab.reruns.isExhausted
+    selectTest()
+    return isFinished || isMeasuredBeyondTolerance ? cause : unknown
+  }
+
+  /// Whether a run shows the failure; nil if it is undecided, or if there is no time for it.
+  func shows(_ trial: Trial) -> Bool? {
+    lab.reruns[trial].flatMap { $0.isUndecided ? nil : $0.signatures.contains(finding.signature) }
+  }
+
+  /// Changes the run, and keeps the change if the failure still shows.
+  @discardableResult
+  mutating func attempt(_ change: (inout Trial) -> Void) -> Bool {
+    var changed: Trial = trial
+    change(&changed)
+    changed.choice.varied = Variation.allCases.filter(changed.choice.varied.contains)
+    guard changed == trial || shows(changed) == true else { return false }
+    trial = changed
+    return true
+  }
+
+  /// The fewest of some items that are enough for a condition, which holds for all of them; the first are dropped first.
+  func fewest<Item>(of items: [Item], mayBeNone: Bool = true, where holds: ([Item]) -> Bool)
+    -> [Item]
+  {
+    StallCheck(of: items, orderedBy: { _, _ in false }) { kept in
+      let isEnough: Bool = (mayBeNone || !kept.isEmpty) && holds(kept)
+      return lab.reruns.isExhausted ? nil : (kept, isEnough)
+    }.kept
+  }
+
+  /// Leaves out as many as possible of the variations that a condition accepts.
+  mutating func reduce(variationsWhere isSuspect: (Variation) -> Bool) {
+    let others: [Variation] = trial.choice.varied.filter { !isSuspect($0) }
+    var copy: CauseSearch = self
+    _ = fewest(of: Self.suspects.filter { trial.choice.varied.contains($0) && isSuspect($0) }) {
+      kept in
+      copy.attempt { $0.choice.varied = others + kept }
+    }
+    trial = copy.trial
+  }
+
+  mutating func selectTest() {
+    guard let test, trial.choice.tests.isEmpty, canSelect else { return }
+    attempt { $0.choice.tests = [test.selector] }
+  }
+
+  var canSelect: Bool {
+    SuitePlan.canSelect(in: lab.context.arguments.words, under: lab.machine(of: trial).suite.order)
+  }
+
+  /// Whether the run needs a certain hash seed or certain random numbers.
+  var needsChance: Bool { trial.choice.varied.contains { $0 == .hashSeeds || $0 == .randomBytes } }
+
+  /// The variations that every failing run has had, among which a single cause must be.
+  private var common: [Variation] {
+    Variation.allCases.filter { variation in
+      failing.allSatisfy { $0.choice.varied.contains(variation) }
+    }
+  }
+
+  private mutating func reduceVariations() {
+    if !attempt({ $0.choice.varied.removeAll { !$0.isRandomSource } }) {
+      let common: [Variation] = common
+      attempt { $0.choice.varied.removeAll { !common.contains($0) } }
+      reduce { !$0.isRandomSource }
+    }
+    reduce(variationsWhere: \.isRandomSource)
+  }
+
+  /// Looks for a seed in which one source of randomness is enough, if all else may only have moved its numbers.
+  private mutating func resampleIfInDoubt() {
+    let varied: [Variation] = trial.choice.varied
+    let hasStalls: Bool = trial.choice.stalls?.isEmpty == false
+    let isUncommon: Bool = !hasStalls && !varied.isEmpty && !varied.contains(where: common.contains)
+    guard isUncommon || needsChance && (hasStalls || varied.count > 1) else { return }
+    let sources: [Variation] = [.hashSeeds, .randomBytes].filter {
+      needsChance ? varied.contains($0) : common.contains($0)
+    }
+    let others: [UInt64] =
+      failing.map(\.seed) + (1...UInt64(Self.resamples)).map { trial.seed &+ $0 }
+    for seed in others.prefix(Self.resamples) where !sources.isEmpty {
+      let isEnough: Bool = attempt {
+        ($0.seed, $0.choice.varied, $0.choice.stalls) = (seed, sources, [])
+      }
+      if isEnough { return reduce(variationsWhere: \.isRandomSource) }
+    }
+  }
+
+  /// Explains a failure that needs nothing, by the variation with which another seed passes.
+  private mutating func causeOnUsualMachine() -> FailureCause {
+    let starts: [Trial] = passing.prefix(Self.passingSeeds).map { seed in
+      var start: Trial = lab.trial(of: seed)
+      (start.choice.stalls, start.choice.allowsOverload) = ([], trial.choice.allowsOverload)
+      return start
+    }
+    let random: [Trial] = starts.map { start in
+      var start: Trial = start
+      start.choice.varied.removeAll { !$0.isRandomSource }
+      return start
+    }
+    guard var other = (random + starts).first(where: { shows($0) == false }) else {
+      return lab.reruns.isExhausted
+        ? unknown
+        : described(
+          "none of the variations; it also fails on the usual machine without stalls", as: [])
+    }
+    let mending: [Variation] = fewest(of: Self.suspects.filter(other.choice.varied.contains)) {
+      kept in
+      other.choice.varied = Variation.allCases.filter(kept.contains)
+      return shows(other) == false
+    }
+    guard !lab.reruns.isExhausted else { return unknown }
+    other.choice.varied = mending
+    selectTest()
+    guard !mending.isEmpty else {
+      return described(
+        "the timing of the network and of the servers", as: [Variation.schedule.rawValue])
+    }
+    let words: String = Self.clauses(of: lab.machine(of: other), among: mending).joined(
+      separator: ", and ")
+    let text: String =
+      mending.allSatisfy(\.isRandomSource) ? words : "the usual machine; it passes if " + words
+    return described(text, as: mending.map(\.rawValue))
+  }
+}

@@ -1,0 +1,43 @@
+import Determinism
+import OrreryCapture
+
+/// Measures stalls, and says which lengths are worth trying.
+enum StallLengths {
+  /// The lengths below a millisecond, where only the order of magnitude tells anything.
+  private static let brief: [Nanoseconds] = [1, 10, 100].map(Nanoseconds.microseconds)
+  /// The round lengths of each decade from a millisecond on, in tenths.
+  private static let steps: [Int64] = [10, 15, 20, 30, 40, 50, 60, 80]
+
+  /// The round lengths that are less than a limit, in ascending order, with one more length among them.
+  static func round(below limit: Nanoseconds, including extra: Nanoseconds) -> [Nanoseconds] {
+    let decades: [Nanoseconds] = Array(
+      sequence(first: .milliseconds(1)) { $0 * 10 < limit ? $0 * 10 : nil })
+    let all: [Nanoseconds] = brief + decades.flatMap { decade in steps.map { decade * $0 / 10 } }
+    return (all.filter { $0 != extra } + [extra]).filter { $0 > .zero && $0 < limit }.sorted()
+  }
+
+  /// For how long some thread was held; stalls that overlap count once.
+  ///
+  /// One step of the clock to a full second stands for a test that happens to begin then. Each further one is a second
+  /// that the suite has lost.
+  static func heldTime(by stalls: [CapturedStall]) -> Nanoseconds {
+    var (total, end): (Int64, Int64) = (0, .min)
+    for stall in stalls.sorted(by: { $0.moment.time < $1.moment.time }) where !stall.isTick {
+      let start: Int64 = max(end, stall.moment.time)
+      end = max(end, stall.moment.time + stall.length)
+      total += max(0, end - start)
+    }
+    return Nanoseconds(total) + .seconds(Int64(max(0, stalls.count(where: \.isTick) - 1)))
+  }
+
+  /// A length as people read it, with at most one decimal.
+  static func words(for length: Nanoseconds) -> String {
+    let units: [(size: Nanoseconds, name: String)] = [(.seconds(1), "s"), (.milliseconds(1), "ms")]
+    let (size, name): (Nanoseconds, String) =
+      units.first { $0.size <= length } ?? (.microseconds(1), "us")
+    let tenths: Int64 = max(10, (length.count * 10 + size.count / 2) / size.count)
+    return
+      (tenths % 10 == 0 || tenths >= 100 ? "\((tenths + 5) / 10)" : "\(tenths / 10).\(tenths % 10)")
+      + " " + name
+  }
+}

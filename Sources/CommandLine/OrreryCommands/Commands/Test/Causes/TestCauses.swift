@@ -1,0 +1,199 @@
+import Determinism
+import Exploration
+import OrreryPlatform
+import OrreryServers
+import OrreryWorkers
+import ProtocolKit
+import Reporting
+import Supervisor
+import Terminal
+
+/// Follows the runs of `orrery test`, and then finds the cause of each failure that does not come in every run.
+final class TestCauses {
+  /// So many failing seeds of each kind are kept for a finding, and so many seeds in all as passing ones.
+  private static let (mostSeeds, mostRunsKept): (Int, Int) = (12, 64)
+  /// The number of seeds that must all show a test to be only sensitive to load, if it has failed in that many.
+  private static let seedsForSensitivity: Int = 3
+  /// The number of reruns that the cause of one failure usually takes.
+  private static let usualReruns: Double = 16
+  /// The largest part of the time of `--for` that is set aside for causes.
+  private static let largestShare: Double = 0.5
+  /// Without `--for`, causes get as much time as the runs took, and at least so many seconds.
+  private static let leastSeconds: TimeInterval = 60
+
+  private let draws: MachineDraws
+  private let jobs: Int
+  private let context: CommandContext
+  private let began: Date = Date()
+  /// The seeds in which each signature has shown, apart for the runs with and without overload.
+  private var failing: [String: (usual: [UInt64], overloaded: [UInt64])] = [:]
+  /// The first decided runs, each with its signatures.
+  private var runs: [(seed: UInt64, signatures: [String])] = []
+
+  /// Returns nil for a scenario without variations.
+  init?(of file: ScenarioFile, jobs: Int, in context: CommandContext) {
+    guard let draws = MachineDraws(of: file.scenario) else { return nil }
+    (self.draws, self.jobs, self.context) = (draws, jobs, context)
+  }
+
+  func add(_ outcome: Outcome) {
+    let signatures: [String] = outcome.findings.map(\.signature)
+    for signature in signatures { note(outcome.seed, of: signature) }
+    if outcome.verdict != .unknown, runs.count < Self.mostRunsKept {
+      runs.append((outcome.seed, signatures))
+    }
+  }
+
+  private func note(_ seed: UInt64, of signature: String) {
+    var seeds: (usual: [UInt64], overloaded: [UInt64]) = failing[signature] ?? ([], [])
+    // Sorted, so that the order in which workers finish does not decide the cause.
+    let adding = { (others: [UInt64]) in Array(Set(others + [seed]).sorted().prefix(Self.mostSeeds))
+    }
+    if draws.round(of: seed).isOverloaded {
+      seeds.overloaded = adding(seeds.overloaded)
+    } else {
+      seeds.usual = adding(seeds.usual)
+    }
+    failing[signature] = seeds
+  }
+
+  /// Whether a test has so far failed only in runs whose stalls exceed the tolerance.
+  func mayBeSensitiveToLoad(_ group: CampaignResult.Group) -> Bool {
+    failing[group.example.signature]?.usual.isEmpty == true
+      && group.example.property == Finding.testProperty
+  }
+
+  /// How many of the seconds of `--for` the causes of the failures so far will take.
+  func reserve(for result: CampaignResult, of seconds: TimeInterval) -> TimeInterval {
+    let perRun: TimeInterval =
+      Date().timeIntervalSince(began) * Double(jobs) / Double(max(1, result.runs))
+    let count: Int = result.groups.count { $0.count < result.runs && !mayBeSensitiveToLoad($0) }
+    return min(Double(count) * Self.usualReruns * perRun, seconds * Self.largestShare)
+  }
+
+  /// Finds the causes of the failures in a result; the time goes first to those that fail the command.
+  func find(in result: CampaignResult, of file: ScenarioFile) -> [(
+    signature: String, cause: FailureCause
+  )] {
+    let groups: [CampaignResult.Group] = unexplained(in: result)
+    guard !groups.isEmpty, !Interrupt.isRequested else { return [] }
+    if !context.options.isQuiet {
+      StandardError.write(
+        "finding the causes of \(TextLayout.counted(groups.count, noun: "failure"))\n")
+    }
+    let lab: CauseLab = CauseLab(
+      reruns: CauseReruns(of: file, in: context), draws: draws, context: context)
+    // The verdict depends on this, so no limit on time applies yet.
+    let starts: [(group: CampaignResult.Group, trials: [Trial])] = groups.map {
+      ($0, trialsWithinTolerance(of: $0, in: lab))
+    }
+    guard !lab.reruns.isExhausted else { return [] }
+    lab.reruns.deadline =
+      file.limits.deadline ?? Date() + max(Self.leastSeconds, Date().timeIntervalSince(began))
+    return (starts.filter { !$0.trials.isEmpty } + starts.filter(\.trials.isEmpty)).map {
+      group, trials in
+      (
+        group.example.signature,
+        trials.isEmpty
+          ? causeUnderOverload(of: group, in: lab) : cause(of: group, from: trials, in: lab)
+      )
+    }
+  }
+
+  /// The failures of tests that have no cause yet, and that some run may be without.
+  private func unexplained(in result: CampaignResult) -> [CampaignResult.Group] {
+    let table: TestTable = TestTable(of: result.judged[0], in: CampaignReview(result))
+    let constant: Set<String> = Set(
+      table.tests.filter { $0.standing == .alwaysFails || $0.standing == .failsWhenRun }.flatMap(
+        \.findings
+      ).map(\.example.signature))
+    return result.groups.filter { group in
+      let finding: Finding = group.example
+      guard group.cause == nil, finding.property == Finding.testProperty,
+        finding.replayObstacle == nil
+      else { return false }
+      note(finding.seed, of: finding.signature)
+      let failsWhenCalm: Bool =
+        failing[finding.signature]?.usual.contains { draws.round(of: $0).isCalm } == true
+      return !failsWhenCalm || group.count < table.runs && !constant.contains(finding.signature)
+    }
+  }
+
+  /// The runs in which a failure shows although no test has more than the usual budget of stalls.
+  private func trialsWithinTolerance(of group: CampaignResult.Group, in lab: CauseLab) -> [Trial] {
+    let signature: String = group.example.signature
+    let (usual, overloaded): ([UInt64], [UInt64]) = failing[signature] ?? ([], [])
+    guard usual.isEmpty else { return usual.map(lab.trial) }
+    for seed in overloaded.prefix(Self.seedsForSensitivity) {
+      var trial: Trial = lab.trial(of: seed)
+      trial.choice.allowsOverload = false
+      // An undecided rerun does not show that the failure is gone.
+      guard let result = lab.reruns[trial], !result.isUndecided else {
+        return [lab.trial(of: seed)]
+      }
+      if result.signatures.contains(signature) { return [trial] }
+    }
+    return []
+  }
+
+  private func search(for group: CampaignResult.Group, from trials: [Trial], in lab: CauseLab)
+    -> FailureCause
+  {
+    let passing: [UInt64] = runs.filter { !$0.signatures.contains(group.example.signature) }.map(
+      \.seed
+    ).sorted()
+    var search: CauseSearch = CauseSearch(
+      for: group.example, failingIn: trials, passingIn: passing, in: lab)
+    return search.run()
+  }
+
+  /// One seed may need long stalls where another needs none, so a test is only sensitive to load if several agree.
+  private func cause(of group: CampaignResult.Group, from trials: [Trial], in lab: CauseLab)
+    -> FailureCause
+  {
+    var cause: FailureCause = search(for: group, from: trials, in: lab)
+    for first in trials.indices.prefix(Self.seedsForSensitivity).dropFirst()
+    where cause.isBeyondTolerance {
+      let other: FailureCause = search(for: group, from: Array(trials[first...]), in: lab)
+      if !other.kinds.isEmpty, other.stall ?? .zero < cause.stall ?? .zero { cause = other }
+    }
+    return cause
+  }
+
+  /// The cause of a failure that has gone when its runs were repeated within the tolerance.
+  private func causeUnderOverload(of group: CampaignResult.Group, in lab: CauseLab) -> FailureCause
+  {
+    let seed: UInt64 = failing[group.example.signature]?.overloaded.first ?? group.example.seed
+    let measured: FailureCause = search(for: group, from: [lab.trial(of: seed)], in: lab)
+    guard measured.kinds.isEmpty else { return measured }
+    var cause: FailureCause = FailureCause(
+      "stalls of more than \(StallLengths.words(for: lab.tolerance)); the shortest was not measured",
+      kinds: [CauseSearch.stallKind], seed: seed)
+    cause.isBeyondTolerance = true
+    return cause
+  }
+}
+
+/// What the searches for the causes of one campaign's failures share.
+final class CauseLab {
+  let reruns: CauseReruns
+  let draws: MachineDraws
+  let context: CommandContext
+  /// The tests that have been found to break a later one, which often break others too.
+  var polluters: [TestName] = []
+
+  init(reruns: CauseReruns, draws: MachineDraws, context: CommandContext) {
+    (self.reruns, self.draws, self.context) = (reruns, draws, context)
+  }
+
+  var tolerance: Nanoseconds { draws.variations.stallBudget }
+
+  /// The run of a seed as the campaign has made it.
+  func trial(of seed: UInt64) -> Trial {
+    var trial: Trial = Trial(seed: seed, choice: draws.variations.choice)
+    trial.choice.varied = machine(of: trial).drawn.map(\.variation)
+    return trial
+  }
+
+  func machine(of trial: Trial) -> VariedMachine { draws.machine(of: trial.seed, by: trial.choice) }
+}

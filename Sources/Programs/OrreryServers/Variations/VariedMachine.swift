@@ -1,0 +1,199 @@
+import Determinism
+import Exploration
+package import OrreryRunners
+import OrreryTCP
+import ProtocolKit
+package import Scenarios
+package import Supervisor
+import Text
+
+/// The machine that a seed has drawn: a value for each of its variations, with a sentence that states it.
+package struct VariedMachine: Sendable {
+  /// Zones east and west, with and without summer time, and one with a half hour.
+  private static let zones: [String] = [
+    "America/Los_Angeles", "Pacific/Auckland", "Europe/Berlin", "Asia/Kolkata", "America/New_York",
+    "Asia/Tokyo",
+    "Europe/London",
+  ]
+  private static let processorCounts: [Int] = [2, 8, 3, 4, 6, 5, 7]
+  /// What the computing between two readings of the clock may take on a slow machine.
+  private static let readingCosts: [Nanoseconds] = [
+    .microseconds(700), .microseconds(100), .microseconds(10),
+  ]
+  /// The lengths of a jiffy in kernels with 100 and 250 ticks a second, by which Linux dates files.
+  private static let fileTicks: [Nanoseconds] = [.milliseconds(10), .milliseconds(4)]
+  /// One order in so many is the reverse, which swaps every pair of tests; the others are shuffles.
+  private static let reversedOneIn: UInt64 = 8
+  private static let mostShuffleSeeds: UInt64 = 99_999
+  /// How long before `latest_date` the clock starts at the latest, so that the run is over by then.
+  private static let roomForRun: Int = 3_600
+
+  package let round: VariationRound
+  /// The variations that the run has, each with a clause that states its value.
+  package private(set) var drawn: [(variation: Variation, words: String)] = []
+  package private(set) var suite: SuitePlan = SuitePlan()
+  package private(set) var conditions: MachineConditions
+  /// When the clock starts, to the second.
+  package var start: CalendarTime {
+    CalendarTime(
+      seconds: date.time.seconds + Int(conditions.dateShift.count / Nanoseconds.seconds(1).count))
+  }
+
+  private let date: StartDate
+  private let latestDate: CalendarTime?
+  /// The variations that mean something to the scenario's programs.
+  private let applicable: [Variation]
+
+  fileprivate init(
+    of options: ServerOptions, _ variations: VariationOptions, by choice: VariationChoice,
+    seed: UInt64
+  ) {
+    round = VariationRound(of: seed, runsPerBoot: options.runsPerBoot)
+    (date, latestDate) = (options.date, variations.latestDate)
+    let hasTests: Bool = if case .testPrograms = options.clients { true } else { false }
+    applicable = Variation.allCases.filter {
+      $0 == .speed
+        ? hasTests && !options.plan.breakpoints.slowNodes.isEmpty
+        : hasTests || $0 != .order && $0 != .packages
+    }
+    conditions = MachineConditions(load: MachineConditions.Load(budget: variations.stallBudget))
+    if round.isOverloaded, choice.allowsOverload { conditions.load.overload = variations.overload }
+    conditions.stalls = choice.stalls ?? (round.isCalm ? [] : nil)
+    conditions.steadySources = Variation.randomSources.filter { !choice.varied.contains($0) }
+    // The clock also passes seconds when the time of day is left as it is, so that a rerun can tell the two apart.
+    if variations.choice.varied.contains(.timeOfDay) || choice.stalls != nil, !date.hasTimeOfDay {
+      conditions.load.tickRound = round.turn(of: .timeOfDay)
+    }
+    suite.selection = choice.tests.map(TestName.init(selector:))
+    for variation in applicable where choice.varied.contains(variation) {
+      guard variation != .processors || options.plan.processors == 1,
+        let turn = round.turn(of: variation),
+        let words = set(variation, turn: turn, by: round.draw(for: variation))
+      else { continue }
+      drawn.append((variation, words))
+    }
+    conditions.suiteFolder = String(SuitePlan.folder.dropFirst(NodePaths.output.count + 1))
+    conditions.suiteFiles = Dictionary(suite.files.map { ($0.name, $0.text) }) { $1 }
+  }
+
+  /// Gives a variation the value whose turn it is, and returns the clause for that; nil if it has to stay as it is.
+  private mutating func set(_ variation: Variation, turn: UInt64, by draw: Draw) -> String? {
+    switch variation {
+    case .order:
+      let isReversed: Bool = turn % Self.reversedOneIn == 0
+      suite.order =
+        isReversed ? .reversed : .shuffled(seed: UInt32(1 + draw.below(Self.mostShuffleSeeds)))
+      return "the tests run in another order"
+    case .packages:
+      suite.runsPackagesAtOnce = true
+      return "the packages run at the same time"
+    case .listings:
+      conditions.listingKey = draw.bits
+      return "a directory lists its entries in another order than that of their names"
+    case .date: return setDay(turn: turn)
+    case .timeOfDay: return setTimeOfDay(turn: turn, by: draw)
+    case .timeZone:
+      conditions.timeZone = Self.zones[cycling: turn]
+      return "the time zone is \(Self.zones[cycling: turn])"
+    case .processors:
+      conditions.processors = Self.processorCounts[cycling: turn]
+      return "the machine has \(Self.processorCounts[cycling: turn]) processors"
+    case .ports:
+      conditions.sockets.drawsPorts = true
+      return "a free port is chosen at random, and may be the one that was just released"
+    case .shortTransfers:
+      conditions.sockets.shortensTransfers = true
+      return
+        "a short read or write on a socket, which POSIX allows and Linux's loopback seldom gives"
+    case .speed:
+      conditions.readingCost = Self.readingCosts[cycling: turn]
+      return
+        "about \(DurationText.describe(Self.readingCosts[cycling: turn])) pass between two readings of the clock"
+    case .fileTimes:
+      conditions.fileTick = Self.fileTicks[cycling: turn]
+      return
+        "the times of files advance in steps of \(DurationText.describe(Self.fileTicks[cycling: turn]))"
+    case .hashSeeds: return "the hash seed, which decides the iteration order of maps and sets"
+    case .randomBytes: return "random numbers that the test does not seed"
+    case .addresses: return "the addresses of objects in memory"
+    case .schedule: return "the order in which threads and processes run"
+    }
+  }
+
+  private var latestStart: CalendarTime? {
+    latestDate.map { CalendarTime(seconds: $0.seconds - Self.roomForRun) }
+  }
+
+  private mutating func setDay(turn: UInt64) -> String? {
+    // The time of day may add up to a day.
+    guard !date.hasTimeOfDay,
+      let (day, edge) = CalendarEdges.day(
+        after: date.time, until: latestStart?.adding(days: -1), turn: turn)
+    else { return nil }
+    conditions.dateShift = .seconds(Int64(day.start.seconds - date.time.seconds))
+    return "the date is \(day.words) (\(edge))"
+  }
+
+  private mutating func setTimeOfDay(turn: UInt64, by draw: Draw) -> String? {
+    guard !date.hasTimeOfDay, start.adding(days: 1).seconds <= latestStart?.seconds ?? .max else {
+      return nil
+    }
+    let (time, edge): (Nanoseconds, String?) = CalendarEdges.timeOfDay(turn: turn, by: draw)
+    conditions.dateShift = conditions.dateShift + time
+    return "the clock starts at \(start.description.suffix(9).dropLast()) UTC"
+      + (edge.map { " (\($0))" } ?? "")
+  }
+
+  /// Counts the run's variations, so that its campaign can say which ones no run has had.
+  func count(in reach: Reach) {
+    // Most commands have no packages.
+    for variation in applicable where variation != .packages {
+      reach.expect(ReachTally.variation + variation.rawValue)
+    }
+    for (variation, _) in drawn { reach.count(ReachTally.variation + variation.rawValue) }
+    guard let latestDate, CalendarEdges.areLimited(after: date.time, by: latestDate) else { return }
+    reach.expect("\(ReachTally.variation)dates after \(latestDate.day)")
+  }
+}
+
+extension Array {
+  fileprivate subscript(cycling turn: UInt64) -> Element { self[Int(turn % UInt64(count))] }
+}
+
+extension ServerOptions {
+  /// These options with the machine that a seed draws; `choice` takes the place of the scenario's own.
+  func varied(for seed: UInt64, by choice: VariationChoice?) -> ServerOptions {
+    guard let variations else { return self }
+    let machine: VariedMachine = VariedMachine(
+      of: self, variations, by: choice ?? variations.choice, seed: seed)
+    var options: ServerOptions = self
+    options.machine = machine
+    options.plan.conditions = machine.conditions
+    options.plan.epoch += machine.conditions.dateShift.count
+    if case .testPrograms = clients { options.programs[programs.count - 1].suite = machine.suite }
+    return options
+  }
+}
+
+/// The machines that the seeds of a scenario with variations draw.
+package struct MachineDraws: Sendable {
+  package let variations: VariationOptions
+  @Boxed private var options: ServerOptions
+
+  /// Returns nil unless the scenario is one of real programs that asks for variations.
+  package init?(of scenario: Scenario) {
+    guard let options = try? ServerOptions(of: scenario), let variations = options.variations else {
+      return nil
+    }
+    self.variations = variations
+    self.options = options
+  }
+
+  package func round(of seed: UInt64) -> VariationRound {
+    VariationRound(of: seed, runsPerBoot: options.runsPerBoot)
+  }
+
+  package func machine(of seed: UInt64, by choice: VariationChoice) -> VariedMachine {
+    VariedMachine(of: options, variations, by: choice, seed: seed)
+  }
+}

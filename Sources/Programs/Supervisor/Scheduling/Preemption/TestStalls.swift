@@ -1,0 +1,197 @@
+#if os(Linux)
+import Determinism
+import OrreryLinux
+import OrreryPlatform
+
+/// Stalls each test of a test program as a loaded machine would, under a scenario with variations.
+///
+/// It follows the runner's output, and gives every test a `TestWindow` with a budget of its own. `NodeStalls` asks it
+/// in place of `Slowness`, and grants what it wants.
+final class TestStalls {
+  /// The number of thread starts after which a window ends, if the runner announces no tests.
+  private static let birthsPerWindow: Int = 8
+  /// The number of timeouts after which such a window ends, once its stalls have taken a small part of its time.
+  private static let timeoutsPerWindow: Int = 4
+  /// That small part, as 1 in this number.
+  private static let timePerStalledTime: Int64 = 4
+  /// The chance that a test gets the larger budget, in a run that has one.
+  private static let overloadShare: Ratio = .percent(50)
+  /// The chance that the functions of a test are searched for races as if it were the first of its program.
+  ///
+  /// That costs some tens of milliseconds of real time for each test.
+  private static let freshSearchShare: Ratio = .percent(25)
+  /// The number of turns for which a thread stays starved, since in its first it may hold a lock that others need.
+  private static let starvedTurns: Int = 24
+  private static let (write, writeVectors): (Int?, Int?) = (
+    CallNumbers.byName["write"], CallNumbers.byName["writev"]
+  )
+
+  let conditions: MachineConditions
+  var window: TestWindow
+  /// How many tests have had the wall clock pass a full second.
+  var ticks: UInt64 = 0
+  unowned let stalls: NodeStalls
+  private let draw: Draw
+  private var boundaries: TestBoundaries = TestBoundaries()
+  /// The tests that have begun and not ended, each with its runner.
+  private var running: [(name: String, runner: TracedProcess)] = []
+  private var paused: Set<String> = []
+  /// How many windows each name has had.
+  private var occurrences: [String: UInt64] = [:]
+
+  init(for stalls: NodeStalls, under conditions: MachineConditions, by draw: Draw) {
+    (self.stalls, self.conditions, self.draw) = (stalls, conditions, draw)
+    window = TestWindow(
+      of: nil, by: draw, load: TestLoad(budget: .zero, by: draw), at: .start, olderThreads: 0,
+      after: nil)
+  }
+
+  /// Whether a test has begun whose end its runner has not reported.
+  private var isInTest: Bool { running.contains { !$0.runner.hasEnded } }
+
+  /// Notes that a process has executed a program, which may be a test or a runner.
+  func noteProgram(named name: String, in kernel: SimulatedKernel) {
+    guard !isInTest else { return }
+    beginWindow(keyedBy: name, in: kernel)
+    window.forgetGoroutines()
+  }
+
+  /// Looks at a call that has just been trapped; returns true if it is a write that announces a test.
+  func noteCall(of thread: TracedThread, in kernel: SimulatedKernel) -> Bool {
+    guard let bytes = output(of: thread, in: kernel) else { return false }
+    let start: Draw = window.draw
+    for event in boundaries.read(bytes) { follow(event, by: thread, in: kernel) }
+    return window.draw != start
+  }
+
+  /// The first bytes of a thread's call, if that writes to stdout, to stderr or to a copy of the log's descriptor.
+  private func output(of thread: TracedThread, in kernel: SimulatedKernel) -> [UInt8]? {
+    let (number, registers): (Int, Registers) = (thread.registers.call, thread.registers)
+    guard number == Self.write || number == Self.writeVectors, !thread.process.traits.isTool,
+      thread.process.traits.command == nil, case let file = Int32(truncatingIfNeeded: registers[0]),
+      file == 1 || file == 2 || kernel.file(file, of: thread.process) is OutputFile
+    else { return nil }
+    let transfer: Transfer =
+      number == Self.write
+      ? .buffer(IOVector(base: Pointer(registers[1]), length: registers[2]))
+      : .vectors(Pointer(registers[1]), count: Int32(truncatingIfNeeded: registers[2]))
+    guard let (bytes, hasMore) = transfer.bytes(in: thread, atMost: TestBoundaries.longestText)
+    else { return nil }
+    return hasMore ? bytes + [UInt8(ascii: "\n")] : bytes
+  }
+
+  private func follow(
+    _ event: TestBoundaries.Event, by thread: TracedThread, in kernel: SimulatedKernel
+  ) {
+    switch event {
+    case .next(let name):
+      // A test may itself start a runner.
+      guard !running.contains(where: { !$0.runner.hasEnded && $0.runner !== thread.process }) else {
+        return
+      }
+      running = []
+      begin(name, by: thread, in: kernel)
+    case .begins(let name): begin(name, by: thread, in: kernel)
+    case .continues(let name): if paused.remove(name) != nil { begin(name, by: thread, in: kernel) }
+    case .pauses(let name):
+      paused.insert(name)
+      running.removeAll { $0.name == name }
+    case .ends(let name):
+      let isAnnounced: Bool = isInTest
+      running.removeAll { $0.name == name }
+      guard !isAnnounced, window.test == nil else { return }
+      if window.hasMetStall { kernel.streams.step.stalledTests.append(name) }
+      beginWindow(keyedBy: name, in: kernel)
+      renewSearch(of: thread.process)
+    }
+  }
+
+  private func begin(_ name: String, by thread: TracedThread, in kernel: SimulatedKernel) {
+    running.removeAll { $0.runner.hasEnded }
+    // Go reports the end of a subtest only with that of its parent.
+    let isSubtest: Bool =
+      running.contains { name.hasPrefix($0.name + "/") }
+      || paused.contains { name.hasPrefix($0 + "/") }
+    let isAlone: Bool = running.isEmpty && !isSubtest
+    if !isSubtest { running.append((name, thread.process)) }
+    beginWindow(keyedBy: name, of: name, in: kernel)
+    if !isSubtest { renewSearch(of: thread.process) }
+    if isAlone { prepareTick(of: thread, in: kernel) }
+  }
+
+  private func beginWindow(keyedBy key: String, of test: String? = nil, in kernel: SimulatedKernel)
+  {
+    occurrences[key, default: 0] += 1
+    let own: Draw = draw.purpose(Digest(of: Array(key.utf8)).value).purpose(occurrences[key] ?? 0)
+    let overload: Nanoseconds? =
+      own.purpose(1).happens(Self.overloadShare) ? conditions.load.overload : nil
+    window = TestWindow(
+      of: test, by: own,
+      load: TestLoad(budget: overload ?? conditions.load.budget, by: own.purpose(2)),
+      at: kernel.clock.now, olderThreads: kernel.table.births, after: window)
+    stalls.beginWindow(by: own.purpose(3))
+  }
+
+  private func renewSearch(of process: TracedProcess) {
+    guard window.draw.purpose(4).happens(Self.freshSearchShare) else { return }
+    stalls.search.forget(drawingBy: window.draw.purpose(5))
+    process.threadsSeen = 0
+    for index in process.code.indices { process.code[index].isWatched = false }
+  }
+
+  /// Ends a window that has lasted long enough, if no runner tells where tests begin.
+  func renewIfDue(in kernel: SimulatedKernel) {
+    let isRested: Bool =
+      kernel.clock.now - window.start >= window.load.spent * Self.timePerStalledTime
+    guard
+      window.births >= Self.birthsPerWindow
+        || window.timeouts >= Self.timeoutsPerWindow && isRested, !isInTest
+    else { return }
+    let hasMetStall: Bool = window.hasMetStall && window.test == nil
+    beginWindow(keyedBy: "", in: kernel)
+    window.hasMetStall = hasMetStall
+  }
+
+  /// Reports the tests that are running, when the first stall of a window begins.
+  func noteStall(in kernel: SimulatedKernel) {
+    guard !exchange(&window.hasMetStall, with: true), isInTest else { return }
+    kernel.streams.step.stalledTests += running.map(\.name) + [window.test].compactMap(\.self)
+  }
+
+  /// Notes that a thread was created or has called `exec`; returns how long it waits for its parent, if it is starved.
+  func headStart(of thread: TracedThread, by draw: Draw) -> Nanoseconds? {
+    window.births += 1
+    guard window.load.picks(.birth, by: draw.purpose(1)) else { return nil }
+    window.starved[thread.number] = Self.starvedTurns
+    return Slowness.headStart
+  }
+
+  /// Returns how long a thread waits before the turn that it is about to get, or nil if it runs at once.
+  func stall(beforeTurnOf thread: TracedThread, in kernel: SimulatedKernel, by draw: Draw)
+    -> Nanoseconds?
+  {
+    let left: Int =
+      window.starved[thread.number]
+      ?? (window.load.picks(.step, by: draw.purpose(1)) ? Self.starvedTurns : 0)
+    guard left > 0 else { return nil }
+    window.starved[thread.number] = left - 1
+    // If all others wait for it without a timeout, a stall would only shift the run.
+    guard
+      kernel.table.threads.contains(where: {
+        $0 !== thread && ($0.isRunning || $0.call?.deadline != nil)
+      })
+    else { return nil }
+    return window.load.afford(window.load.slice, at: kernel.clock.now)
+  }
+
+  /// Returns how long to delay a thread or goroutine at a lock, call or memory access; nil if it is not picked.
+  ///
+  /// The first such place that it reaches counts as its start.
+  func stall(atSiteOf actor: Actor, at now: ProgramInstant, by draw: Draw) -> Nanoseconds? {
+    let key: UInt64 = window.key(of: actor)
+    let isBirth: Bool = window.actors.insert(key).inserted && TestWindow.isStartedByTest(key)
+    guard window.load.picks(isBirth ? .birth : .step, by: draw) else { return nil }
+    return window.load.afford(window.load.slice, at: now)
+  }
+}
+#endif

@@ -1,0 +1,45 @@
+package import Determinism
+
+/// Something about a machine that differs between real runs of a test, and that a seed can therefore draw.
+///
+/// Each has a usual value. The raw values are the names that users write.
+package enum Variation: String, CaseIterable, Sendable {
+  case order, packages, listings, date
+  case timeOfDay = "time-of-day"
+  case timeZone = "time-zone"
+  case processors, ports
+  case shortTransfers = "short-io"
+  case speed
+  case fileTimes = "file-times"
+  case hashSeeds = "hash-seeds"
+  case randomBytes = "random-bytes"
+  case addresses, schedule
+
+  /// The sources of randomness, which every seed draws anew; a seed varies only some of the others.
+  package static let randomSources: [Variation] = [.hashSeeds, .randomBytes, .addresses, .schedule]
+
+  package var isRandomSource: Bool { Self.randomSources.contains(self) }
+}
+
+/// A stall that a run is to have, whatever its seed would draw.
+package struct FixedStall: Hashable, Sendable {
+  /// See `CapturedStall.key`.
+  package let key: UInt64
+  package let length: Nanoseconds
+
+  package init(key: UInt64, length: Nanoseconds) { (self.key, self.length) = (key, length) }
+}
+
+/// The part of what its seed draws that a run has; the search for a failure's cause makes it ever smaller.
+package struct VariationChoice: Hashable, Sendable {
+  /// What the seed may vary; everything else has its usual value.
+  package var varied: [Variation] = Variation.allCases
+  /// All stalls of the run; nil for those that the seed draws.
+  package var stalls: [FixedStall]?
+  /// Whether a seed may stall tests for longer than the usual budget.
+  package var allowsOverload: Bool = true
+  /// The tests that run, as `--select` spells them; empty for all.
+  package var tests: [String] = []
+
+  package init() {}
+}
