@@ -53,7 +53,7 @@ def test_pytest(lab):
     causes = flaky(lab, {"test_a.py": PYTHON_SUITE}, f"{PYTEST} test_a.py")
     victim, polluter = "test_a.py::T::test_1_total", "test_a.py::T::test_3_rates"
     check(causes, victim, polluter)
-    assert f"{polluter} {victim}" in causes[victim]["native_command"]
+    assert shlex.split(causes[victim]["native_command"])[-2:] == [polluter, victim]
 
 
 def test_pytest_behind_a_script(lab):

@@ -13,6 +13,12 @@ package struct CapturedStall: Sendable {
   ///
   /// It is a closure because finding that means reading the program's executable.
   package let place: @Sendable () -> String
+  /// When it began by its node's clock; a rerun that records no events has no time in `moment`.
+  package var start: NanosecondCount = 0
+  /// Whether all threads of the node were stalled, and not only one.
+  package var isOfNode: Bool = false
+  /// Whether `place` names a function of the program.
+  package var isInFunction: Bool = false
   /// The name of the test that had last begun, if its runner announces tests.
   package var test: String?
   /// Whether it also made the wall clock pass a full second.

@@ -72,6 +72,7 @@ package struct VariedMachine: Sendable {
       else { continue }
       drawn.append((variation, words))
     }
+    conditions.dateShift = conditions.dateShift + choice.clockOffset
     conditions.suiteFolder = String(SuitePlan.folder.dropFirst(NodePaths.output.count + 1))
     conditions.suiteFiles = Dictionary(suite.files.map { ($0.name, $0.text) }) { $1 }
   }

@@ -95,7 +95,7 @@ final class NodeStalls {
       slow ?? policy.stall(of: actor, at: site, count: count, by: hitDraw, now: kernel.clock.now)
     return grant(
       wanted, as: hitDraw.bits, to: actor, at: "in `\(site.function)`", in: kernel,
-      source: site.source
+      site: site
     )
   }
 
@@ -159,11 +159,14 @@ final class NodeStalls {
     else { return false }
     releaseIfPolled(in: kernel)
     let (actor, call): (Actor, String?) = (Actor(thread), thread.call?.row.name)
-    let hitDraw: Draw = draw(for: actor, at: .turn)
+    let (turn, hitDraw): (UInt64, Draw) = count(actor, at: Place.turn.rawValue)
     let wanted: Nanoseconds? =
       tests?.stall(beforeTurnOf: thread, in: kernel, by: hitDraw)
       ?? slowness?.stall(beforeTurnOf: thread, among: kernel.table.threads, by: hitDraw)
-    let location: String = call.map { "at its call of `\($0)`" } ?? "between two system calls"
+    let isFirst: Bool = tests != nil && turn == 1 && call == nil
+    let location: String =
+      call.map { "at its call of `\($0)`" }
+      ?? (isFirst ? "at its start" : "between two system calls")
     guard let length = grant(wanted, as: hitDraw.bits, to: actor, at: location, in: kernel) else {
       return false
     }
@@ -218,7 +221,7 @@ final class NodeStalls {
     _ wanted: Nanoseconds?, as bits: UInt64, to actor: Actor, isOfNode: Bool = false,
     isTick: Bool = false,
     at location: @autoclosure () -> String, in kernel: SimulatedKernel,
-    source: @escaping @Sendable () -> String? = { nil }
+    site: Site? = nil
   ) -> Nanoseconds? {
     assert(wanted.map { $0 > .zero } ?? true, "a stall takes time")
     // A rerun has exactly the stalls that it was given.
@@ -233,13 +236,15 @@ final class NodeStalls {
       of: actor.thread, saying: "for \(length.count / 1_000) us \(location)")
     if let capture = kernel.host?.capture, capture.stalls.count < Self.mostRecorded {
       open.append((capture.stalls.count, actor.key, kernel.clock.now + length))
+      let source: (@Sendable () -> String?)? = site?.source
       let name: String = isOfNode ? "every thread" : actor.name
       var stall: CapturedStall = CapturedStall(
         key, of: name, on: node, at: capture.stamp(), for: length.count
       ) {
-        location + (source().map { " (\($0))" } ?? "")
+        location + (source?().map { " (\($0))" } ?? "")
       }
-      (stall.test, stall.isTick) = (tests?.window.test, isTick)
+      (stall.start, stall.test) = (kernel.clock.now.raw, tests?.window.test)
+      (stall.isOfNode, stall.isTick, stall.isInFunction) = (isOfNode, isTick, site != nil)
       capture.stalls.append(stall)
     }
     return length

@@ -40,6 +40,11 @@ extension CauseSearch {
       if !own.isEmpty { keep(own) }
     }
     if !attempt({ $0.choice.varied = [] }) {
+      // A stall moves the numbers that Go's runtime draws, and so may seem to cause what only needs a hash seed.
+      let needsHashSeed: Bool =
+        trial.choice.varied.contains(.hashSeeds)
+        && !attempt { $0.choice.varied.removeAll { $0 == .hashSeeds } }
+      if needsHashSeed, resample([.hashSeeds]) { return true }
       attempt { $0.choice.varied.removeAll { !$0.isRandomSource } }
     }
     // Every later rerun is the quicker for it.

@@ -17,16 +17,21 @@ extension CauseSearch {
   var unknown: FailureCause {
     let reason: String =
       lab.reruns.isExhausted ? "the time for reruns was over" : "a rerun did not fail"
-    return described("unknown; " + reason, as: [])
+    var whole: CauseSearch = self
+    whole.trial = failing[0]
+    return whole.described("unknown; " + reason, as: [])
   }
 
   /// The cause that the smallest failing run shows.
   var cause: FailureCause {
     let (stalls, varied): ([CapturedStall], [Variation]) = (stalls, trial.choice.varied)
-    // Whatever runs earlier takes other numbers from a generator, and any stall needs a certain schedule.
+    // Whatever runs earlier takes other numbers from a generator, and any other cause needs its schedule.
     let incidental: [Variation] =
-      (needsChance ? [.order, .addresses] : []) + (stalls.isEmpty ? [] : [.schedule, .addresses])
-    let named: [Variation] = varied.filter { !incidental.contains($0) }
+      !stalls.isEmpty
+      ? Variation.randomSources + [.speed]
+      : [.schedule, .addresses] + (needsChance ? [.order, .speed] : [])
+    let essential: [Variation] = varied.filter { !incidental.contains($0) }
+    let named: [Variation] = essential.isEmpty && stalls.isEmpty ? varied : essential
     let held: Nanoseconds = StallLengths.heldTime(by: stalls)
     let clauses: [String] =
       (stalls.isEmpty ? [] : [Self.words(for: stalls, lasting: held)])
@@ -53,9 +58,8 @@ extension CauseSearch {
         ? "the clock passes a full second while the test runs"
         : "the suite takes \(StallLengths.words(for: held)) longer"
     }
-    // A function says more than the number of its thread.
-    let place: String =
-      longest.place().hasPrefix("in ") ? longest.place() : "\(longest.place()), of \(longest.actor)"
+    let isPlain: Bool = longest.isOfNode || longest.isInFunction
+    let place: String = (isPlain ? "" : "in \(longest.actor) ") + longest.place()
     let length: String = StallLengths.words(for: held)
     return stalls.count == 1
       ? "a stall of \(length) \(place)"
@@ -110,6 +114,8 @@ extension CauseSearch {
         ? typed : machine.suite.nativeCommand(for: typed, running: tests, isPath: isPath)
     else { return nil }
     var words: [String] = machine.conditions.timeZone.map { ["env", "TZ=\($0)"] } ?? []
+    // Go would otherwise print the result of its last run.
+    if isGo, isWhole { words += (words.isEmpty ? ["env"] : []) + ["GOFLAGS=-count=1"] }
     words += machine.conditions.processors.map { ["taskset", "-c", "0-\($0 - 1)"] } ?? []
     if machine.conditions.dateShift > .zero { words += ["faketime", machine.start.description] }
     return (words + command).map(CommandSecrets.current.typed).joined(separator: " ")

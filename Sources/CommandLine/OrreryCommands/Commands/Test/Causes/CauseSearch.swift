@@ -1,3 +1,4 @@
+import Determinism
 import Exploration
 import OrreryCapture
 import OrreryRunners
@@ -14,8 +15,14 @@ struct CauseSearch {
   static let (stallKind, faultKind): (String, String) = ("stall", "faults")
   /// The number of failing seeds that are tried without stalls, before stalls are taken to be needed.
   private static let seedsWithoutStalls: Int = 2
-  /// The number of other seeds that are tried to see whether a source of randomness alone brings the failure about.
-  private static let resamples: Int = 6
+  /// The number of failures to expect among the seeds that test whether chance alone is the cause.
+  ///
+  /// If it is, all of those seeds pass in one search of twenty.
+  private static let expectedFailures: Int = 3
+  /// The most such seeds, for a rare failure.
+  private static let mostResamples: Int = 24
+  /// A shift of the wall clock that no deadline notices, and that gives a generator seeded from it other numbers.
+  private static let nudge: Nanoseconds = .microseconds(1)
   /// The number of passing seeds that are tried to see what mends a failure of the usual machine.
   private static let passingSeeds: Int = 3
   /// The variations in the order in which they are left out; of two that are each enough, the later one stays.
@@ -32,13 +39,17 @@ struct CauseSearch {
   /// The runs of the campaign that show the failure.
   let failing: [Trial]
   private let passing: [UInt64]
+  /// The number of seeds that may still test whether chance alone is the cause.
+  private var resamples: Int
 
   init(
-    for finding: Finding, failingIn failing: [Trial], passingIn passing: [UInt64], in lab: CauseLab
+    for group: CampaignResult.Group, failingIn failing: [Trial], passingIn passing: [UInt64],
+    in lab: CauseLab
   ) {
-    (self.finding, self.failing, self.passing, self.lab, trial) = (
-      finding, failing, passing, lab, failing[0]
+    (finding, self.failing, self.passing, self.lab, trial) = (
+      group.example, failing, passing, lab, failing[0]
     )
+    resamples = min(Self.mostResamples, Self.expectedFailures * lab.runs / group.count)
   }
 
   /// The failed test by its name in the log; nil if the failure is one of the whole command.
@@ -59,15 +70,17 @@ struct CauseSearch {
           "the injected faults; the replay names the deciding one", as: [Self.faultKind])
       }
     }
-    for start in failing.prefix(Self.seedsWithoutStalls)
-    where attempt({
-      $0 = start; $0.choice.stalls = []
-    }) { break }
-    if trial.choice.stalls?.isEmpty == true {
-      reduceVariations()
-    } else {
-      guard reduceStalls() else { return unknown }
+    guard !dependsOnLastDigitsOfClock else {
+      return described(
+        "random numbers that are seeded from the clock", as: [Variation.randomBytes.rawValue])
     }
+    let needsNoStalls: Bool = failing.prefix(Self.seedsWithoutStalls).contains { start in
+      attempt {
+        $0 = start
+        $0.choice.stalls = []
+      }
+    }
+    if needsNoStalls { reduceVariations() } else if !reduceStalls() { return unknown }
     resampleIfInDoubt()
     let isUsual: Bool = trial.choice.varied.isEmpty && trial.choice.stalls?.isEmpty == true
     if isUsual { return causeOnUsualMachine() }
@@ -146,23 +159,40 @@ struct CauseSearch {
     reduce(variationsWhere: \.isRandomSource)
   }
 
-  /// Looks for a seed in which one source of randomness is enough, if all else may only have moved its numbers.
+  private var dependsOnLastDigitsOfClock: Bool {
+    var nudged: Trial = trial
+    nudged.choice.clockOffset = Self.nudge
+    return shows(nudged) == false && shows(trial) == true
+  }
+
+  /// Looks for a seed in which chance is enough, if all else that the run needs may only have moved its numbers.
   private mutating func resampleIfInDoubt() {
     let varied: [Variation] = trial.choice.varied
     let hasStalls: Bool = trial.choice.stalls?.isEmpty == false
-    let isUncommon: Bool = !hasStalls && !varied.isEmpty && !varied.contains(where: common.contains)
-    guard isUncommon || needsChance && (hasStalls || varied.count > 1) else { return }
-    let sources: [Variation] = [.hashSeeds, .randomBytes].filter {
-      needsChance ? varied.contains($0) : common.contains($0)
+    // A generator may be seeded from the clock's seconds.
+    let chance: [Variation] = [.hashSeeds, .randomBytes] + (hasStalls ? [.timeOfDay] : [])
+    if hasStalls || varied.count > 1, varied.contains(where: chance.contains) {
+      resample(chance.filter(varied.contains))
+    } else if !hasStalls, !varied.isEmpty, !varied.contains(where: common.contains) {
+      resample(chance.filter(common.contains))
     }
-    let others: [UInt64] =
-      failing.map(\.seed) + (1...UInt64(Self.resamples)).map { trial.seed &+ $0 }
-    for seed in others.prefix(Self.resamples) where !sources.isEmpty {
-      let isEnough: Bool = attempt {
-        ($0.seed, $0.choice.varied, $0.choice.stalls) = (seed, sources, [])
+  }
+
+  /// Tries other seeds with only some variations and no stalls, once; returns whether one of them fails.
+  @discardableResult
+  mutating func resample(_ sources: [Variation]) -> Bool {
+    guard !sources.isEmpty, case let count = exchange(&resamples, with: 0), count > 0 else {
+      return false
+    }
+    let tests: [String] = test.flatMap { canSelect ? [$0.selector] : nil } ?? trial.choice.tests
+    let seeds: [UInt64] = failing.map(\.seed) + (1...UInt64(count)).map { trial.seed &+ $0 }
+    let isEnough: Bool = seeds.prefix(count).contains { seed in
+      attempt {
+        ($0.seed, $0.choice.varied, $0.choice.stalls, $0.choice.tests) = (seed, sources, [], tests)
       }
-      if isEnough { return reduce(variationsWhere: \.isRandomSource) }
     }
+    if isEnough { reduce { _ in true } }
+    return isEnough
   }
 
   /// Explains a failure that needs nothing, by the variation with which another seed passes.

@@ -22,9 +22,9 @@ enum StallLengths {
   /// that the suite has lost.
   static func heldTime(by stalls: [CapturedStall]) -> Nanoseconds {
     var (total, end): (Int64, Int64) = (0, .min)
-    for stall in stalls.sorted(by: { $0.moment.time < $1.moment.time }) where !stall.isTick {
-      let start: Int64 = max(end, stall.moment.time)
-      end = max(end, stall.moment.time + stall.length)
+    for stall in stalls.sorted(by: { $0.start < $1.start }) where !stall.isTick {
+      let start: Int64 = max(end, stall.start)
+      end = max(end, stall.start + stall.length)
       total += max(0, end - start)
     }
     return Nanoseconds(total) + .seconds(Int64(max(0, stalls.count(where: \.isTick) - 1)))

@@ -82,7 +82,7 @@ final class TestCauses {
         "finding the causes of \(TextLayout.counted(groups.count, noun: "failure"))\n")
     }
     let lab: CauseLab = CauseLab(
-      reruns: CauseReruns(of: file, in: context), draws: draws, context: context)
+      reruns: CauseReruns(of: file, in: context), draws: draws, runs: result.runs, context: context)
     // The verdict depends on this, so no limit on time applies yet.
     let starts: [(group: CampaignResult.Group, trials: [Trial])] = groups.map {
       ($0, trialsWithinTolerance(of: $0, in: lab))
@@ -143,7 +143,7 @@ final class TestCauses {
       \.seed
     ).sorted()
     var search: CauseSearch = CauseSearch(
-      for: group.example, failingIn: trials, passingIn: passing, in: lab)
+      for: group, failingIn: trials, passingIn: passing, in: lab)
     return search.run()
   }
 
@@ -172,28 +172,4 @@ final class TestCauses {
     cause.isBeyondTolerance = true
     return cause
   }
-}
-
-/// What the searches for the causes of one campaign's failures share.
-final class CauseLab {
-  let reruns: CauseReruns
-  let draws: MachineDraws
-  let context: CommandContext
-  /// The tests that have been found to break a later one, which often break others too.
-  var polluters: [TestName] = []
-
-  init(reruns: CauseReruns, draws: MachineDraws, context: CommandContext) {
-    (self.reruns, self.draws, self.context) = (reruns, draws, context)
-  }
-
-  var tolerance: Nanoseconds { draws.variations.stallBudget }
-
-  /// The run of a seed as the campaign has made it.
-  func trial(of seed: UInt64) -> Trial {
-    var trial: Trial = Trial(seed: seed, choice: draws.variations.choice)
-    trial.choice.varied = machine(of: trial).drawn.map(\.variation)
-    return trial
-  }
-
-  func machine(of trial: Trial) -> VariedMachine { draws.machine(of: trial.seed, by: trial.choice) }
 }
