@@ -1,4 +1,5 @@
 """`orrery test` runs tests in other orders and Go's packages at once, and names the test that pollutes another."""
+import shlex
 import sys
 
 import pytest

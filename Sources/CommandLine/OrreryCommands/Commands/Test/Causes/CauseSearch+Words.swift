@@ -27,9 +27,8 @@ extension CauseSearch {
     let (stalls, varied): ([CapturedStall], [Variation]) = (stalls, trial.choice.varied)
     // Whatever runs earlier takes other numbers from a generator, and any other cause needs its schedule.
     let incidental: [Variation] =
-      !stalls.isEmpty
-      ? Variation.randomSources + [.speed]
-      : [.schedule, .addresses] + (needsChance ? [.order, .speed] : [])
+      (stalls.isEmpty ? [.schedule, .addresses] : Variation.randomSources + [.speed])
+      + (needsChance ? [.order, .speed] : [])
     let essential: [Variation] = varied.filter { !incidental.contains($0) }
     let named: [Variation] = essential.isEmpty && stalls.isEmpty ? varied : essential
     let held: Nanoseconds = StallLengths.heldTime(by: stalls)

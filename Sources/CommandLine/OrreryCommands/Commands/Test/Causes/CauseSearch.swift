@@ -222,8 +222,12 @@ struct CauseSearch {
     other.choice.varied = mending
     selectTest()
     guard !mending.isEmpty else {
+      let hasServers: Bool = lab.context.arguments[.with] != nil
       return described(
-        "the timing of the network and of the servers", as: [Variation.schedule.rawValue])
+        hasServers
+          ? "the timing of the network and of the servers"
+          : "unknown; it depends on the seed, but on no variation",
+        as: hasServers ? [Variation.schedule.rawValue] : [])
     }
     let words: String = Self.clauses(of: lab.machine(of: other), among: mending).joined(
       separator: ", and ")
