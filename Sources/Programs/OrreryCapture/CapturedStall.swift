@@ -1,5 +1,8 @@
 /// A period in which Orrery deliberately kept a thread from running, to provoke a race.
 package struct CapturedStall: Sendable {
+  /// The most stalls that are recorded for one run, which bounds the memory of the recording.
+  package static let mostRecorded: Int = 100_000
+
   /// A hash of the node, the preemption site, the thread and the count of hits, which identifies the stall in other
   /// runs of the seed too.
   package let key: UInt64

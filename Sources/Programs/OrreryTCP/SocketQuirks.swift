@@ -34,9 +34,11 @@ extension NetworkStack {
   /// Returns how many bytes a read with room for some gets at most.
   ///
   /// The rest of a short read counts as a new arrival, since a reader that waits for edges takes it for the end.
+  /// Once the peer has closed, Linux has no short reads, and libuv relies on that.
   package func limit(ofRead room: Int, from connection: Connection) -> Int {
     let count: Int = min(room, connection.incoming.count)
     guard quirks.shortensTransfers, count >= Self.leastShortRead, !connection.isMeasured,
+      !connection.hasFin, connection.state != .closed,
       case let draw = draw(), draw.happens(Self.shortening)
     else { return room }
     connection.announceInput()

@@ -119,8 +119,9 @@ package struct LaunchScript {
     var lines: [String] = plan.order.shuffleSeed.map { ["\(seed)=\($0)"] } ?? []
     if plan.runsPackagesAtOnce { lines.append("plan_at_once=1") }
     if !plan.selection.isEmpty {
-      let cases: [String] = functions(in: plan.selection).map { suite, tests in
-        "    \(quoted(suite))) \(names)='\(tests.joined(separator: " "))'"
+      // The tests without a suite come last, and are sought in every other program.
+      let cases: [String] = functions(in: plan.selection).reversed().map { suite, tests in
+        "    \(suite.isEmpty ? "*" : quoted(suite))) \(names)='\(tests.joined(separator: " "))'"
           + " \(alternatives)='\(tests.joined(separator: "|"))' ;;"
       }
       lines +=

@@ -33,6 +33,7 @@ struct CampaignLoop {
     self.extent = extent
     self.servers = servers
     standing = recorded ?? CampaignStanding(of: files.map(\.experiment), part: extent.part)
+    extent.causes?.resume(from: standing.result)
     sample = DeterminismSample(every: interval)
     boots = BootTally(files)
     progress = CampaignProgress(context, began: began, extent: extent, from: standing.result)

@@ -1,6 +1,7 @@
 import Determinism
 import OrreryImport
 import OrreryLinux
+import OrreryRunners
 import OrreryServers
 import Supervisor
 import Terminal
@@ -52,6 +53,11 @@ struct TestVariations {
     }
     let tests: [String] = context.arguments.selectedTests
     guard !tests.contains("") else { throw Self.failure("--select needs the name of a test") }
+    guard tests.isEmpty || SuitePlan.canSelect(in: context.arguments.words, under: .usual) else {
+      throw Self.failure(
+        "--select cannot choose the tests of this command\n  give your test runner a filter instead"
+      )
+    }
     if !tests.isEmpty { add("tests", tests) }
   }
 

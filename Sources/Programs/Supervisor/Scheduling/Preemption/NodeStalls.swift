@@ -10,9 +10,6 @@ import OrreryPlatform
 /// A stall is identified by its place in the code, its thread and that thread's count of arrivals there, so that a
 /// rerun can keep some stalls and omit the others.
 final class NodeStalls {
-  /// The most injected thread delays that are recorded for one run's failure report, which bounds the memory of the
-  /// recording.
-  private static let mostRecorded: Int = 100_000
   /// The number of time slices that other threads may get while one is deliberately starved; then it is released, since
   /// they are probably polling for it.
   private static let mostTurnsOfOthers: Int = 2_000
@@ -234,7 +231,7 @@ final class NodeStalls {
     let location: String = location()
     kernel.log?.notePreemption(
       of: actor.thread, saying: "for \(length.count / 1_000) us \(location)")
-    if let capture = kernel.host?.capture, capture.stalls.count < Self.mostRecorded {
+    if let capture = kernel.host?.capture, capture.stalls.count < CapturedStall.mostRecorded {
       open.append((capture.stalls.count, actor.key, kernel.clock.now + length))
       let source: (@Sendable () -> String?)? = site?.source
       let name: String = isOfNode ? "every thread" : actor.name

@@ -17,21 +17,11 @@ struct TestLoad {
     /// The clock is read.
     case reading
 
-    /// The chance that a test gets stalls at occasions of this kind.
-    fileprivate var share: Ratio {
-      switch self {
-      case .birth: Ratio(2, in: 3)
-      case .step: Ratio(1, in: 3)
-      case .timeout: Ratio(1, in: 2)
-      case .reading: Ratio(1, in: 6)
-      }
-    }
-
     /// The odds, 1 in one of these numbers, that a single occasion of this kind gets a stall.
     fileprivate var odds: [UInt64] {
       switch self {
       case .birth, .timeout: [1, 1, 2, 2, 4, 8, 16]
-      case .step: [4, 16, 64]
+      case .step: [2, 8, 32]
       case .reading: [1, 4, 16]
       }
     }
@@ -40,39 +30,66 @@ struct TestLoad {
   /// The numbers by one of which the budget is divided, to give the length of a single stall.
   ///
   /// A test may fail from one long stall, or only from several in different places.
-  private static let divisors: [Int64] = [1, 1, 2, 4, 8]
+  private static let divisors: [Int64] = [1, 1, 1, 2, 8]
   /// The number of readings of the clock over which the budget is spread, of which the runner itself makes some.
   private static let spreadOfReadings: Int64 = 16
+  /// How often each kind of occasion is the one that gets a test's stalls, in the order of `Occasion`.
+  ///
+  /// Stalls of different kinds would use up each other's budget, and a late test would give a starved thread time.
+  private static let weights: [UInt64] = [7, 5, 5, 3]
+  /// The chance that a test whose stalls are meant for threads is late instead, if none has been stalled so far.
+  ///
+  /// Many tests have no threads.
+  private static let fallback: Ratio = .percent(50)
+  /// The chance that the test's own thread is among those that are stalled between its steps.
+  private static let ownShare: Ratio = .percent(25)
+  /// The chance that threads which have sites in the application's code are also stalled at their system calls.
+  ///
+  /// There they often hold a lock that the test needs too, such as Python's GIL.
+  private static let callShare: Ratio = .percent(25)
 
+  /// Whether the test's own thread can be stalled between its steps.
+  let includesOwnThread: Bool
+  /// Whether the threads of Go, Python and Java can be stalled at their system calls.
+  let includesManagedCalls: Bool
   /// The length of a single stall of a thread.
   let slice: Nanoseconds
   /// The virtual time for which some thread has been stalled; stalls that overlap count once.
   private(set) var spent: Nanoseconds = .zero
   private let budget: Nanoseconds
-  /// For each kind of occasion its odds, or nil if it gets no stalls.
-  private let odds: [UInt64?]
+  private let focus: Occasion
+  private let hasFallback: Bool
+  /// The odds of each kind of occasion.
+  private let odds: [UInt64]
+  /// Whether an occasion of the focus has been picked.
+  private var hasPicked: Bool = false
   private var busyUntil: ProgramInstant = .start
 
   init(budget: Nanoseconds, by draw: Draw) {
     self.budget = budget
     slice = budget / (draw.element(of: Self.divisors) ?? 1)
-    odds = Occasion.allCases.map { kind in
-      let own: Draw = draw.purpose(kind.rawValue)
-      return budget > .zero && own.happens(kind.share) ? own.purpose(1).element(of: kind.odds) : nil
-    }
+    focus = Occasion.allCases[draw.purpose(1).weighted(Self.weights) ?? 0]
+    hasFallback = focus != .reading && draw.purpose(2).happens(Self.fallback)
+    includesOwnThread = draw.purpose(3).happens(Self.ownShare)
+    includesManagedCalls = draw.purpose(4).happens(Self.callShare)
+    odds = Occasion.allCases.map { draw.purpose(5).purpose($0.rawValue).element(of: $0.odds) ?? 1 }
   }
 
-  /// Whether any occasion of a kind can get a stall.
-  func has(_ kind: Occasion) -> Bool { odds[Int(kind.rawValue)] != nil }
+  /// Whether an occasion of a kind can get a stall.
+  func has(_ kind: Occasion) -> Bool {
+    budget > .zero && (kind == focus || kind == .timeout && hasFallback && !hasPicked)
+  }
 
-  /// Whether one occasion is to get a stall.
-  func picks(_ kind: Occasion, by draw: Draw) -> Bool {
-    odds[Int(kind.rawValue)].map { draw.below($0) == 0 } ?? false
+  /// Decides whether one occasion is to get a stall.
+  mutating func picks(_ kind: Occasion, by draw: Draw) -> Bool {
+    guard has(kind), draw.below(odds[Int(kind.rawValue)]) == 0 else { return false }
+    if kind == focus { hasPicked = true }
+    return true
   }
 
   /// The length of a stall before a reading of the clock, which is the shorter the more readings get one.
   var sliceOfReading: Nanoseconds {
-    budget * Int64(odds[Int(Occasion.reading.rawValue)] ?? 1) / Self.spreadOfReadings
+    budget * Int64(odds[Int(Occasion.reading.rawValue)]) / Self.spreadOfReadings
   }
 
   /// Counts a stall against the budget, and returns its length: `wanted`, or what is left; nil if nothing is.

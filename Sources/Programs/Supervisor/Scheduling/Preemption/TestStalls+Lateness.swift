@@ -25,7 +25,7 @@ extension TestStalls {
   private static let certainTicks: UInt64 = 64
   /// The most readings of the wall clock before it passes the second, in turn: the runner itself makes the first few.
   private static let readingsBeforeTick: [UInt64] = [
-    2, 4, 3, 5, 1, 6, 8, 7, 2, 4, 3, 5, 9, 10, 12, 11,
+    2, 4, 1, 3, 5, 2, 4, 6, 1, 3, 8, 7, 2, 4, 10, 12,
   ]
   private static let clockCalls: [String] = ["clock_gettime", "gettimeofday", "time"]
 
@@ -107,8 +107,13 @@ extension TestStalls {
   ///
   /// No other test, child process or server may be running, since it would see the clock jump.
   func prepareTick(of thread: TracedThread, in kernel: SimulatedKernel) {
-    guard let host = kernel.host, host.plan.names.count == 1, let round = conditions.load.tickRound,
-      !kernel.table.processes.contains(where: { $0.parent === thread.process && !$0.hasEnded })
+    guard let host = kernel.host, host.plan.names.count == 1, let round = conditions.load.tickRound
+    else { return }
+    let ancestry: [TracedProcess] = Array(sequence(first: thread.process, next: \.parent))
+    guard
+      kernel.table.processes.allSatisfy({ other in
+        other.hasEnded || ancestry.contains { $0 === other }
+      })
     else { return }
     let draw: Draw = stalls.draw(for: Actor(thread), at: .tick)
     let wanted: Nanoseconds? = draw.below(ticks + 1) < Self.certainTicks ? Self.tickMargin : nil

@@ -22,6 +22,8 @@ final class TestStalls {
   private static let freshSearchShare: Ratio = .percent(25)
   /// The number of turns for which a thread stays starved, since in its first it may hold a lock that others need.
   private static let starvedTurns: Int = 24
+  /// The number of a starved thread's first turns in an interpreter before which it waits only for a part of a slice.
+  private static let (probingTurns, probingDivisor): (Int, Int64) = (3, 16)
   private static let (write, writeVectors): (Int?, Int?) = (
     CallNumbers.byName["write"], CallNumbers.byName["writev"]
   )
@@ -36,6 +38,8 @@ final class TestStalls {
   /// The tests that have begun and not ended, each with its runner.
   private var running: [(name: String, runner: TracedProcess)] = []
   private var paused: Set<String> = []
+  /// The thread that has last reported the beginning or the end of a test.
+  private weak var runner: TracedThread?
   /// How many windows each name has had.
   private var occurrences: [String: UInt64] = [:]
 
@@ -61,7 +65,9 @@ final class TestStalls {
     guard let bytes = output(of: thread, in: kernel) else { return false }
     let start: Draw = window.draw
     for event in boundaries.read(bytes) { follow(event, by: thread, in: kernel) }
-    return window.draw != start
+    guard window.draw != start else { return false }
+    runner = thread
+    return true
   }
 
   /// The first bytes of a thread's call, if that writes to stdout, to stderr or to a copy of the log's descriptor.
@@ -109,9 +115,10 @@ final class TestStalls {
   private func begin(_ name: String, by thread: TracedThread, in kernel: SimulatedKernel) {
     running.removeAll { $0.runner.hasEnded }
     // Go reports the end of a subtest only with that of its parent.
+    let parent: String? = name.firstIndex(of: "/").map { String(name[..<$0]) }
     let isSubtest: Bool =
-      running.contains { name.hasPrefix($0.name + "/") }
-      || paused.contains { name.hasPrefix($0 + "/") }
+      parent.map { parent in paused.contains(parent) || running.contains { $0.name == parent } }
+      ?? false
     let isAlone: Bool = running.isEmpty && !isSubtest
     if !isSubtest { running.append((name, thread.process)) }
     beginWindow(keyedBy: name, of: name, in: kernel)
@@ -158,10 +165,18 @@ final class TestStalls {
     kernel.streams.step.stalledTests += running.map(\.name) + [window.test].compactMap(\.self)
   }
 
+  /// Whether a thread can be stalled at its system calls; a new process has no sites yet that could take their place.
+  private func canStarve(_ thread: TracedThread) -> Bool {
+    let process: TracedProcess = thread.process
+    let hasSites: Bool = process.runtime?.hasHooks == true || process.code.first?.table.isGo == true
+    return !hasSites || window.load.includesManagedCalls
+      || thread.identifier == process.identifier && process !== runner?.process
+  }
+
   /// Notes that a thread was created or has called `exec`; returns how long it waits for its parent, if it is starved.
   func headStart(of thread: TracedThread, by draw: Draw) -> Nanoseconds? {
     window.births += 1
-    guard window.load.picks(.birth, by: draw.purpose(1)) else { return nil }
+    guard canStarve(thread), window.load.picks(.birth, by: draw.purpose(1)) else { return nil }
     window.starved[thread.number] = Self.starvedTurns
     return Slowness.headStart
   }
@@ -170,9 +185,10 @@ final class TestStalls {
   func stall(beforeTurnOf thread: TracedThread, in kernel: SimulatedKernel, by draw: Draw)
     -> Nanoseconds?
   {
+    let isEligible: Bool = canStarve(thread) && (thread !== runner || window.load.includesOwnThread)
     let left: Int =
       window.starved[thread.number]
-      ?? (window.load.picks(.step, by: draw.purpose(1)) ? Self.starvedTurns : 0)
+      ?? (isEligible && window.load.picks(.step, by: draw.purpose(1)) ? Self.starvedTurns : 0)
     guard left > 0 else { return nil }
     window.starved[thread.number] = left - 1
     // If all others wait for it without a timeout, a stall would only shift the run.
@@ -181,7 +197,12 @@ final class TestStalls {
         $0 !== thread && ($0.isRunning || $0.call?.deadline != nil)
       })
     else { return nil }
-    return window.load.afford(window.load.slice, at: kernel.clock.now)
+    // In its first turns a thread may hold its interpreter's lock, without which the test cannot go on.
+    let isProbing: Bool =
+      thread.process.runtime != nil && left > Self.starvedTurns - Self.probingTurns
+      && thread.identifier != thread.process.identifier
+    return window.load.afford(
+      window.load.slice / (isProbing ? Self.probingDivisor : 1), at: kernel.clock.now)
   }
 
   /// Returns how long to delay a thread or goroutine at a lock, call or memory access; nil if it is not picked.
@@ -190,7 +211,11 @@ final class TestStalls {
   func stall(atSiteOf actor: Actor, at now: ProgramInstant, by draw: Draw) -> Nanoseconds? {
     let key: UInt64 = window.key(of: actor)
     let isBirth: Bool = window.actors.insert(key).inserted && TestWindow.isStartedByTest(key)
-    guard window.load.picks(isBirth ? .birth : .step, by: draw) else { return nil }
+    let isOwn: Bool =
+      actor.isGoroutine ? actor.isFirst || TestWindow.isOfTest(key) : actor.thread === runner
+    guard !isOwn || window.load.includesOwnThread,
+      window.load.picks(isBirth ? .birth : .step, by: draw)
+    else { return nil }
     return window.load.afford(window.load.slice, at: now)
   }
 }

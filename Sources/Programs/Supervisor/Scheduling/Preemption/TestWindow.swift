@@ -64,6 +64,9 @@ struct TestWindow {
     return Self.ownGoroutine &+ UInt64(truncatingIfNeeded: identifier - first)
   }
 
+  /// Whether a key is that of the goroutine which runs the test.
+  static func isOfTest(_ key: UInt64) -> Bool { key == ownGoroutine }
+
   /// Whether a key is that of a thread or goroutine which the test has started.
   static func isStartedByTest(_ key: UInt64) -> Bool { key > ownGoroutine && key < ownThread * 2 }
 }

@@ -22,6 +22,8 @@ final class CauseReruns {
     /// The signatures of its findings, the first of which a replay tells about.
     let signatures: [String]
     let isUndecided: Bool
+    /// Whether a test may have failed or been left out without a finding of its own, as after a crash.
+    let mayHideFailures: Bool
     /// The tests in the order in which they began, by their names in the log.
     let tests: [TestName]
     let stalls: [CapturedStall]
@@ -57,6 +59,7 @@ final class CauseReruns {
       let outcome: Outcome = changed.experiment.run(seed: trial.seed).outcome
       return Result(
         signatures: outcome.findings.map(\.signature), isUndecided: outcome.verdict == .unknown,
+        mayHideFailures: outcome.findings.contains(where: \.mayHideFailures),
         tests: outcome.testResults.inOrderOfLog.map { $0.logName ?? $0.id }, stalls: capture.stalls)
     }
     return known[trial]
@@ -88,5 +91,13 @@ final class CauseReruns {
     }
     isExhausted = value == nil
     return value
+  }
+}
+
+extension Finding {
+  /// Whether the finding stands for many tests, or for an end of the run that may have come before some.
+  fileprivate var mayHideFailures: Bool {
+    guard let test = subject?.test else { return subject?.programEnd?.exitCode == nil }
+    return test.status == .unfinished || test.furtherTests != nil
   }
 }

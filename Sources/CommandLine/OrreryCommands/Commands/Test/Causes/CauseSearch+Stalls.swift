@@ -32,7 +32,8 @@ extension CauseSearch {
     }
     let drawn: Trial = trial
     trial.choice.stalls = all.map(FixedStall.init)
-    lab.reruns.equate(trial, with: drawn)
+    if all.count < CapturedStall.mostRecorded { lab.reruns.equate(trial, with: drawn) }
+    guard shows(trial) == true else { return false }
     if let test {
       let own: [CapturedStall] = all.filter {
         $0.test.map { TestName($0).selectable.name } == test.name
@@ -78,13 +79,15 @@ extension CauseSearch {
 
   private mutating func dropStalls() {
     var (copy, left): (CauseSearch, Int) = (self, Self.mostStallReruns)
-    _ = StallCheck(of: stalls, orderedBy: { $0.length < $1.length }) { allowed in
+    let check: StallCheck<CapturedStall> = StallCheck(
+      of: stalls, orderedBy: { $0.length < $1.length }
+    ) { allowed in
       left -= 1
       guard left >= 0, !lab.reruns.isExhausted else { return nil }
       let shows: Bool = copy.keep(allowed.sorted { $0.moment < $1.moment })
       return (copy.stalls, shows)
     }
-    trial = copy.trial
+    (trial, hasFewestStalls) = (copy.trial, check.isMinimal)
   }
 
   /// Bisects for the shortest round length with which the stalls still bring the failure about.

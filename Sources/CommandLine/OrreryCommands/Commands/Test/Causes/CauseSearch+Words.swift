@@ -76,7 +76,9 @@ extension CauseSearch {
       stalls.map { FixedStall(key: $0.key, length: Nanoseconds($0.length)) }
     }
     var signatures: [String]? = nil
-    if let fixed, fixed.count <= Self.mostListed, choice.tests.count <= Self.mostListed {
+    if let fixed, fixed.count <= Self.mostListed, choice.tests.count <= Self.mostListed,
+      choice.allowsOverload || fixed.isEmpty
+    {
       cause.replayOptions =
         ["--vary", list(choice.varied.map(\.rawValue)), "--stalls", list(fixed.map(\.text))]
         + choice.tests.flatMap { TestReplayCommand.words(for: .select, $0) }

@@ -36,6 +36,8 @@ struct CauseSearch {
   let lab: CauseLab
   /// The smallest run so far that shows the failure.
   var trial: Trial
+  /// False if the search has given up leaving out stalls.
+  var hasFewestStalls: Bool = true
   /// The runs of the campaign that show the failure.
   let failing: [Trial]
   private let passing: [UInt64]
@@ -91,7 +93,19 @@ struct CauseSearch {
     }
     let isFinished: Bool = !lab.reruns.isExhausted
     selectTest()
-    return isFinished || isMeasuredBeyondTolerance ? cause : unknown
+    // A replay has the seed's own budget.
+    attempt { $0.choice.allowsOverload = true }
+    guard
+      StallLengths.heldTime(by: stalls) <= lab.tolerance || isMeasuredBeyondTolerance
+        || isFinished && hasFewestStalls
+    else {
+      return isFinished
+        ? described(
+          "many stalls together, which the reruns have not narrowed down", as: [Self.stallKind])
+        : unknown
+    }
+    // A search that was cut off may have come close enough.
+    return isFinished || trial.choice.varied.count <= 1 && stalls.count <= 1 ? cause : unknown
   }
 
   /// Whether a run shows the failure; nil if it is undecided, or if there is no time for it.
@@ -159,7 +173,7 @@ struct CauseSearch {
     reduce(variationsWhere: \.isRandomSource)
   }
 
-  private var dependsOnLastDigitsOfClock: Bool {
+  var dependsOnLastDigitsOfClock: Bool {
     var nudged: Trial = trial
     nudged.choice.clockOffset = Self.nudge
     return shows(nudged) == false && shows(trial) == true

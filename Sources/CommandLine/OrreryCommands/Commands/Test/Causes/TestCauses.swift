@@ -12,8 +12,6 @@ import Terminal
 final class TestCauses {
   /// So many failing seeds of each kind are kept for a finding, and so many seeds in all as passing ones.
   private static let (mostSeeds, mostRunsKept): (Int, Int) = (12, 64)
-  /// The number of seeds that must all show a test to be only sensitive to load, if it has failed in that many.
-  private static let seedsForSensitivity: Int = 3
   /// The number of reruns that the cause of one failure usually takes.
   private static let usualReruns: Double = 16
   /// The largest part of the time of `--for` that is set aside for causes.
@@ -27,6 +25,8 @@ final class TestCauses {
   private let began: Date = Date()
   /// The seeds in which each signature has shown, apart for the runs with and without overload.
   private var failing: [String: (usual: [UInt64], overloaded: [UInt64])] = [:]
+  /// The signatures that have also shown in unknown seeds, and so cannot be shown to need long stalls.
+  private var unaccounted: Set<String> = []
   /// The first decided runs, each with its signatures.
   private var runs: [(seed: UInt64, signatures: [String])] = []
 
@@ -34,6 +34,14 @@ final class TestCauses {
   init?(of file: ScenarioFile, jobs: Int, in context: CommandContext) {
     guard let draws = MachineDraws(of: file.scenario) else { return nil }
     (self.draws, self.jobs, self.context) = (draws, jobs, context)
+  }
+
+  /// Takes note of the failures of the earlier runs of a resumed campaign, of which only one seed each is known.
+  func resume(from result: CampaignResult) {
+    for group in result.groups {
+      note(group.example.seed, of: group.example.signature)
+      if group.count > 1 { unaccounted.insert(group.example.signature) }
+    }
   }
 
   func add(_ outcome: Outcome) {
@@ -67,7 +75,7 @@ final class TestCauses {
   func reserve(for result: CampaignResult, of seconds: TimeInterval) -> TimeInterval {
     let perRun: TimeInterval =
       Date().timeIntervalSince(began) * Double(jobs) / Double(max(1, result.runs))
-    let count: Int = result.groups.count { $0.count < result.runs && !mayBeSensitiveToLoad($0) }
+    let count: Int = result.groups.count { $0.count < result.runs }
     return min(Double(count) * Self.usualReruns * perRun, seconds * Self.largestShare)
   }
 
@@ -92,11 +100,11 @@ final class TestCauses {
       file.limits.deadline ?? Date() + max(Self.leastSeconds, Date().timeIntervalSince(began))
     return (starts.filter { !$0.trials.isEmpty } + starts.filter(\.trials.isEmpty)).map {
       group, trials in
-      (
-        group.example.signature,
+      var cause: FailureCause =
         trials.isEmpty
-          ? causeUnderOverload(of: group, in: lab) : cause(of: group, from: trials, in: lab)
-      )
+        ? causeUnderOverload(of: group, in: lab) : cause(of: group, from: trials, in: lab)
+      if unaccounted.contains(group.example.signature) { cause.isBeyondTolerance = false }
+      return (group.example.signature, cause)
     }
   }
 
@@ -112,26 +120,29 @@ final class TestCauses {
       guard group.cause == nil, finding.property == Finding.testProperty,
         finding.replayObstacle == nil
       else { return false }
-      note(finding.seed, of: finding.signature)
       let failsWhenCalm: Bool =
         failing[finding.signature]?.usual.contains { draws.round(of: $0).isCalm } == true
       return !failsWhenCalm || group.count < table.runs && !constant.contains(finding.signature)
     }
   }
 
-  /// The runs in which a failure shows although no test has more than the usual budget of stalls.
+  /// The runs in which a failure may need no more than the usual budget of stalls; none if reruns have excluded that.
   private func trialsWithinTolerance(of group: CampaignResult.Group, in lab: CauseLab) -> [Trial] {
     let signature: String = group.example.signature
     let (usual, overloaded): ([UInt64], [UInt64]) = failing[signature] ?? ([], [])
     guard usual.isEmpty else { return usual.map(lab.trial) }
-    for seed in overloaded.prefix(Self.seedsForSensitivity) {
-      var trial: Trial = lab.trial(of: seed)
-      trial.choice.allowsOverload = false
-      // An undecided rerun does not show that the failure is gone.
-      guard let result = lab.reruns[trial], !result.isUndecided else {
-        return [lab.trial(of: seed)]
+    for seed in overloaded {
+      let original: Trial = lab.trial(of: seed)
+      var lighter: Trial = original
+      lighter.choice.allowsOverload = false
+      guard let result = lab.reruns[lighter] else { return [original] }
+      if result.signatures.contains(signature) { return [lighter] }
+      // Shorter stalls also give the clock other values.
+      let search: CauseSearch = CauseSearch(
+        for: group, failingIn: [original], passingIn: [], in: lab)
+      if result.isUndecided || result.mayHideFailures || search.dependsOnLastDigitsOfClock {
+        return [original]
       }
-      if result.signatures.contains(signature) { return [trial] }
     }
     return []
   }
@@ -147,15 +158,14 @@ final class TestCauses {
     return search.run()
   }
 
-  /// One seed may need long stalls where another needs none, so a test is only sensitive to load if several agree.
+  /// One seed may need long stalls where another needs none, so a test is only sensitive to load if all of them agree.
   private func cause(of group: CampaignResult.Group, from trials: [Trial], in lab: CauseLab)
     -> FailureCause
   {
     var cause: FailureCause = search(for: group, from: trials, in: lab)
-    for first in trials.indices.prefix(Self.seedsForSensitivity).dropFirst()
-    where cause.isBeyondTolerance {
+    for first in trials.indices.dropFirst() where cause.isBeyondTolerance {
       let other: FailureCause = search(for: group, from: Array(trials[first...]), in: lab)
-      if !other.kinds.isEmpty, other.stall ?? .zero < cause.stall ?? .zero { cause = other }
+      if other.stall ?? .zero < cause.stall ?? .zero { cause = other }
     }
     return cause
   }
@@ -165,7 +175,10 @@ final class TestCauses {
   {
     let seed: UInt64 = failing[group.example.signature]?.overloaded.first ?? group.example.seed
     let measured: FailureCause = search(for: group, from: [lab.trial(of: seed)], in: lab)
-    guard measured.kinds.isEmpty else { return measured }
+    let isCutOff: Bool = measured.kinds.isEmpty && lab.reruns.isExhausted
+    guard isCutOff || measured.kinds == [CauseSearch.stallKind] && measured.stall == nil else {
+      return measured
+    }
     var cause: FailureCause = FailureCause(
       "stalls of more than \(StallLengths.words(for: lab.tolerance)); the shortest was not measured",
       kinds: [CauseSearch.stallKind], seed: seed)
