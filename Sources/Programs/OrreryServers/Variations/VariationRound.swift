@@ -3,8 +3,8 @@ import Supervisor
 
 /// The place of a run in the fixed pattern by which consecutive seeds take turns at the variations.
 ///
-/// Of every eight seeds the first has the usual machine. The other seven form a covering array: each variation comes
-/// in several of them, with and without each other one.
+/// Of every eight seeds the first has the usual machine. Each variation comes in several of the other seven, and no two
+/// in the same ones.
 package struct VariationRound: Sendable {
   /// The number of seeds after which the pattern begins again.
   package static let length: UInt64 = 8

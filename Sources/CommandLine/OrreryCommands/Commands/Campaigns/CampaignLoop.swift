@@ -54,20 +54,22 @@ struct CampaignLoop {
       (loop, outcome, run) in
       loop.add(outcome, of: run, verifiedBy: &reruns)
     }
-    results?.save(standing, isOver: !Interrupt.isRequested && !servers.edits.hasFound)
+    results?.save(standing, isOver: extent.causes == nil && isOver)
   }
 
-  /// Finds the causes of the failures, if the campaign is one of `orrery test`, and records them.
+  /// Finds the causes of the failures, if the campaign is one of `orrery test`, which is over only then.
   mutating func findCauses(recordingIn results: ResultsFile?) {
     guard let causes = extent.causes, !servers.edits.hasFound else { return }
-    let isOver: Bool = !Interrupt.isRequested
     let found: [(signature: String, cause: FailureCause)] = causes.find(
       in: standing.result, of: files[0])
     // After an edit, the reruns have tested other code.
-    guard !found.isEmpty, !servers.edits.check() else { return }
+    guard found.isEmpty || !servers.edits.check() else { return }
     for (signature, cause) in found { standing.note(cause, of: signature) }
     results?.save(standing, isOver: isOver)
   }
+
+  /// Whether nothing has cut the campaign off.
+  private var isOver: Bool { !Interrupt.isRequested && !servers.edits.hasFound }
 
   /// Runs every scenario, each a test of the same cluster, from the same boots; returns a result for each test.
   ///

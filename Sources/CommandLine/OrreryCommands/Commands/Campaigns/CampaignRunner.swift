@@ -71,7 +71,7 @@ struct CampaignRunner {
     if goesOn { try loop.runInTurns(recordingIn: results, baseline: baseline) }
     // The check of determinism comes before the stories, which take whatever time is left.
     let mismatch: CampaignRun? = try firstMismatch(in: loop.sample)
-    if mismatch == nil { loop.findCauses(recordingIn: results) }
+    if goesOn { loop.findCauses(recordingIn: results) }
     var review: CampaignReview = review(of: loop, after: preflight, baseline: baseline)
     review.coverage = coverage?.end()
     return FinishedCampaign(

@@ -21,7 +21,6 @@ enum TestTableReport {
       let skipped: Int
       let undecided: Int
       let not_reached: Int?
-      let stalled: Int
     }
 
     let scenario: String
@@ -29,6 +28,7 @@ enum TestTableReport {
     let name: String
     let outcome: TestTable.Standing
     let runs: Runs
+    let stalled_runs: Int
     let failure_rate: Double
     let seeds: [String]
     let message: String?
@@ -47,7 +47,8 @@ enum TestTableReport {
         passed_on_retry: tally.runs(with: .passedOnRetry),
         unfinished: tally.runs(with: .unfinished),
         skipped: tally.runs(with: .skipped), undecided: tally.runs(with: .undecided),
-        not_reached: table.runsThatMissed(test), stalled: tally.stalled ?? 0)
+        not_reached: table.runsThatMissed(test))
+      stalled_runs = tally.stalled ?? 0
       failure_rate = Double(tally.failed) / Double(max(1, table.runs, tally.failed))
       seeds = tally.failingSeeds.map(RunReport.seedText)
       message = tally.failure.flatMap { $0.message.isEmpty ? nil : $0.message }

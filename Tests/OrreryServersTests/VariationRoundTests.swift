@@ -1,0 +1,48 @@
+import Supervisor
+import Testing
+
+@testable import OrreryServers
+
+struct VariationRoundTests {
+  private let ofMachine = Variation.allCases.filter { !$0.isRandomSource }
+
+  private func turn(of variation: Variation, in seed: UInt64) -> UInt64? {
+    VariationRound(of: seed, runsPerBoot: 1).turn(of: variation)
+  }
+
+  @Test
+  func
+    `the first seed has the usual machine, and the first eight have each variation with and without each other`()
+  {
+    #expect(ofMachine.allSatisfy { turn(of: $0, in: 1) == nil })
+    for one in ofMachine {
+      for other in ofMachine where other != one {
+        let seeds = (UInt64(2)...8).filter { turn(of: one, in: $0) != nil }
+        #expect(
+          seeds.contains { turn(of: other, in: $0) == nil }, "\(one) always comes with \(other)")
+      }
+    }
+  }
+
+  @Test func `the turns of a variation count its seeds, so that no value is left out`() {
+    for variation in ofMachine {
+      let turns = (UInt64(1)...200).compactMap { turn(of: variation, in: $0) }
+      #expect(turns.count >= 50 && turns == Array(0..<UInt64(turns.count)))
+    }
+  }
+
+  @Test func `a campaign begins with a calm run, whatever its boots`() {
+    let seed = VariationRound.calmSeed(near: 0x9e37_79b9)
+    #expect([1, 8, 64].allSatisfy { VariationRound(of: seed, runsPerBoot: $0).isCalm })
+  }
+
+  @Test func `a day is the next edge that comes before the latest date`() throws {
+    let usual = try #require(CalendarTime("2027-01-05"))
+    let day = { (turn: UInt64, latest: String) in
+      CalendarEdges.day(after: usual, until: CalendarTime(latest), turn: turn)?.day.words
+    }
+    #expect(day(2, "2030-01-01") == "Tuesday 2028-02-29")
+    #expect(day(2, "2027-12-01") == "Wednesday 2027-07-07")
+    #expect(day(2, "2027-01-06") == nil)
+  }
+}

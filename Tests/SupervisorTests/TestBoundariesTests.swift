@@ -1,0 +1,44 @@
+import Testing
+
+@testable import Supervisor
+
+struct TestBoundariesTests {
+  private static func events(of writes: [String]) -> [TestBoundaries.Event] {
+    var boundaries = TestBoundaries()
+    return writes.flatMap { boundaries.read(Array($0.utf8)) }
+  }
+
+  @Test func `a test is announced once, before its outcome, however the runner splits its writes`()
+  {
+    let outputs: [(writes: [String], name: String)] = [
+      (["\n", "t.py::test_a[1 2] ", "PASSED", " [ 50%]\n"], "t.py::test_a[1 2]"),
+      (["t.py::T::test_a <- base.py ", "PASSED\n"], "t.py::T::test_a"),
+      (["test_a (t.T.test_a)", " ... ", "ok", "\n"], "test_a (t.T.test_a)"),
+      (["test_a (t.T.test_a)\nAdds up. ... ", "ok\n"], "test_a (t.T.test_a)"),
+      (["CartTest#test_adds = ", "0.00 s = ", ".\n"], "CartTest#test_adds"),
+      (["[ RUN      ] Cart.Adds\n"], "Cart.Adds"),
+      (["    Start  3: adds\n"], "adds"),
+      (["..[orrery] began\t3\t\tcart adds\n"], "cart adds"),
+    ]
+    for (writes, name) in outputs { #expect(Self.events(of: writes) == [.next(name)]) }
+  }
+
+  @Test func `the tests of Go may overlap`() {
+    let events = Self.events(of: [
+      "=== RUN   TestA\n=== PAUSE TestA\n", "=== CONT  TestA\n", "    --- FAIL: TestA (0.01s)\n",
+    ])
+    #expect(events == [.begins("TestA"), .pauses("TestA"), .continues("TestA"), .ends("TestA")])
+  }
+
+  @Test func `some runners report only the ends of tests`() {
+    let events = Self.events(of: ["ok 1 - adds\nnot ok 2 pays\n", "test cart::adds ... ", "ok\n"])
+    #expect(events == [.ends("adds"), .ends("pays"), .ends("cart::adds")])
+  }
+
+  @Test func `other output has no events, however long its lines are`() {
+    let long = String(repeating: "x", count: 3 * TestBoundaries.longestText)
+    #expect(
+      Self.events(of: ["Start the server\n", "collecting ", long, long, "\n=== 3 passed ===\n"])
+        == [])
+  }
+}
