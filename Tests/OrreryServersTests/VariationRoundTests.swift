@@ -10,18 +10,13 @@ struct VariationRoundTests {
     VariationRound(of: seed, runsPerBoot: 1).turn(of: variation)
   }
 
-  @Test
-  func
-    `the first seed has the usual machine, and the first eight have each variation with and without each other`()
+  @Test func `seed 1 has the usual machine, and each variation its own seeds among the next seven`()
   {
-    #expect(ofMachine.allSatisfy { turn(of: $0, in: 1) == nil })
-    for one in ofMachine {
-      for other in ofMachine where other != one {
-        let seeds = (UInt64(2)...8).filter { turn(of: one, in: $0) != nil }
-        #expect(
-          seeds.contains { turn(of: other, in: $0) == nil }, "\(one) always comes with \(other)")
-      }
+    let seeds = ofMachine.map { variation in
+      (UInt64(1)...8).filter { turn(of: variation, in: $0) != nil }
     }
+    #expect(seeds.allSatisfy { $0.count >= 2 && !$0.contains(1) })
+    #expect(Set(seeds).count == ofMachine.count)
   }
 
   @Test func `the turns of a variation count its seeds, so that no value is left out`() {

@@ -42,7 +42,7 @@ class Answer:
 
 
 def run_suite(lab, files, command, options="--runs 1 --seed 1", **variables):
-    """Writes the files, and runs the command with this process's variables; seed 1 starves no thread."""
+    """Writes the files, and runs the command with this process's variables; seed 1 stalls no thread."""
     for name, content in files.items():
         lab.write(name, content)
     done = subprocess.run(

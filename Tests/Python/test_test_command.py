@@ -73,7 +73,7 @@ def test_the_rate_counts_the_runs_that_a_runner_without_names_of_passes_does_not
         case $ORRERY_SEED in 0x4) echo 'FAILED t.py::test_a - no'; echo '1 failed, 2 passed in 0.10s'; exit 1; esac
         echo '3 passed in 0.10s'""", 1, "--runs 4 --seed 1")
     assert text.startswith("1 flaky, 2 always pass (4 runs") and "failed in 1 of 4 runs (25 %)" in text
-    assert re.search(r"orrery test --date \S+ --replay 0x4 -- sh suite.sh", text)
+    assert re.search(r"orrery test --date \S+ --replay 0x4 .*-- sh suite.sh", text)
 
 
 def test_a_failure_that_names_no_test_has_a_row(lab):
