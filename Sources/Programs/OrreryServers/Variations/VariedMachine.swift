@@ -108,8 +108,8 @@ package struct VariedMachine: Sendable {
         "a short read or write on a socket, which POSIX allows and Linux's loopback seldom gives"
     case .speed:
       conditions.readingCost = Self.readingCosts[cycling: turn]
-      return
-        "about \(DurationText.describe(Self.readingCosts[cycling: turn])) pass between two readings of the clock"
+      let cost: String = DurationText.describe(Self.readingCosts[cycling: turn])
+      return "the machine is slow (about \(cost) between two readings of the clock)"
     case .fileTimes:
       conditions.fileTick = Self.fileTicks[cycling: turn]
       return

@@ -18,8 +18,8 @@ final class TestStalls {
   private static let overloadShare: Ratio = .percent(50)
   /// The chance that the functions of a test are searched for races as if it were the first of its program.
   ///
-  /// That costs some tens of milliseconds of real time for each test.
-  private static let freshSearchShare: Ratio = .percent(25)
+  /// That costs about a tenth of a second of real time for each test.
+  private static let freshSearchShare: Ratio = Ratio(1, in: 8)
   /// The number of turns for which a thread stays starved, since in its first it may hold a lock that others need.
   private static let starvedTurns: Int = 24
   /// The number of a starved thread's first turns in an interpreter before which it waits only for a part of a slice.

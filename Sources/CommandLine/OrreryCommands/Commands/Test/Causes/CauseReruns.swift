@@ -31,8 +31,12 @@ final class CauseReruns {
 
   /// When no further rerun may begin; nil for never.
   var deadline: Date?
-  /// Whether a rerun was refused or cut off, after which no search can be finished.
+  /// Whether the present search has been refused a rerun, and so cannot be finished.
   private(set) var isExhausted: Bool = false
+  /// How many more reruns the present search may make.
+  private var allowance: Int = .max
+  /// Whether a rerun was cut off; it may still be running, so no other can begin.
+  private var isBroken: Bool = false
   private(set) var count: Int = 0
   private let file: ScenarioFile
   private let context: CommandContext
@@ -45,6 +49,9 @@ final class CauseReruns {
     unbounded.limits.deadline = nil
     (self.file, self.context) = (unbounded, context)
   }
+
+  /// Begins a search that may make some new reruns; the results of earlier ones cost it nothing.
+  func beginSearch(allowing count: Int) { (allowance, isExhausted) = (count, false) }
 
   /// The result of a trial; nil if there is no time for it.
   subscript(trial: Trial) -> Result? {
@@ -81,15 +88,17 @@ final class CauseReruns {
   }
 
   private func perform<Value: Sendable>(_ work: @escaping @Sendable () -> Value) -> Value? {
-    if Interrupt.isRequested || deadline.map({ Date() >= $0 }) == true { isExhausted = true }
+    let isOver: Bool = isBroken || Interrupt.isRequested || deadline.map { Date() >= $0 } == true
+    if isOver || allowance == 0 { isExhausted = true }
     guard !isExhausted else { return nil }
+    allowance -= 1
     count += 1
     let label: String = "finding causes, rerun \(count)"
     let value: Value? = try? RunProgress.during(label, of: file, in: context) {
       () throws(CommandFailure) in
       try file.limits.watch(label) { .success(work()) }
     }
-    isExhausted = value == nil
+    (isBroken, isExhausted) = (value == nil, value == nil)
     return value
   }
 }

@@ -27,6 +27,8 @@ extension CauseSearch {
 
   /// Reduces the run; returns false if it does not show the failure again, or has no stalls.
   mutating func reduceStalls() -> Bool {
+    selectTestIfItNeedsStalls()
+    if resampleIfSeededFromClock() { return true }
     guard shows(trial) == true, let all = lab.reruns[trial]?.stalls, !all.isEmpty else {
       return false
     }
@@ -48,8 +50,7 @@ extension CauseSearch {
       if needsHashSeed, resample([.hashSeeds]) { return true }
       attempt { $0.choice.varied.removeAll { !$0.isRandomSource } }
     }
-    // Every later rerun is the quicker for it.
-    selectTest()
+    selectTestIfItNeedsStalls()
     if !mergeStalls(upTo: lab.tolerance) {
       dropStalls()
       mergeStalls(upTo: StallLengths.heldTime(by: stalls))
@@ -57,6 +58,15 @@ extension CauseSearch {
     shortenStalls()
     reduce { _ in true }
     return true
+  }
+
+  /// Runs the test alone, which makes every later rerun quicker, unless it then fails without stalls too.
+  private mutating func selectTestIfItNeedsStalls() {
+    let whole: Trial = trial
+    selectTest()
+    var calm: Trial = trial
+    calm.choice.stalls = []
+    if shows(calm) != false { trial = whole }
   }
 
   @discardableResult

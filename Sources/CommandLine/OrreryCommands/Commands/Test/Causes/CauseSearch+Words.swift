@@ -13,22 +13,37 @@ extension CauseSearch {
   /// A replay command lists at most so many stalls and tests; otherwise it repeats the whole seed.
   private static let mostListed: Int = 8
 
-  /// The answer of a search that has not come to its end.
+  /// What is known when a search has not come to its end, with the command that repeats a whole run.
   var unknown: FailureCause {
-    let reason: String =
-      lab.reruns.isExhausted ? "the time for reruns was over" : "a rerun did not fail"
     var whole: CauseSearch = self
     whole.trial = failing[0]
-    return whole.described("unknown; " + reason, as: [])
+    guard lab.reruns.isExhausted else {
+      return whole.described("unknown; a rerun did not fail", as: [])
+    }
+    let reason: String = "; the time for reruns was over"
+    if needsStalls {
+      return whole.described("stalls that were not narrowed down" + reason, as: [Self.stallKind])
+    }
+    guard trial.choice.stalls?.isEmpty == true else {
+      return whole.described("unknown" + reason, as: [])
+    }
+    let names: String = trial.choice.varied.map(\.rawValue).joined(separator: ", ")
+    return described(
+      (names.isEmpty ? "no stall and no variation" : "no stall, but some of \(names)") + reason,
+      as: [])
   }
 
   /// The cause that the smallest failing run shows.
   var cause: FailureCause {
     let (stalls, varied): ([CapturedStall], [Variation]) = (stalls, trial.choice.varied)
+    if isSeededFromClock, stalls.isEmpty, varied == [.timeOfDay] {
+      return described(
+        "random numbers that are seeded from the clock", as: [Variation.randomBytes.rawValue])
+    }
     // Whatever runs earlier takes other numbers from a generator, and any other cause needs its schedule.
     let incidental: [Variation] =
       (stalls.isEmpty ? [.schedule, .addresses] : Variation.randomSources + [.speed])
-      + (needsChance ? [.order, .speed] : [])
+      + (needsChance ? [.order, .speed] : []) + (isSeededFromClock ? [.date, .timeOfDay] : [])
     let essential: [Variation] = varied.filter { !incidental.contains($0) }
     let named: [Variation] = essential.isEmpty && stalls.isEmpty ? varied : essential
     let held: Nanoseconds = StallLengths.heldTime(by: stalls)

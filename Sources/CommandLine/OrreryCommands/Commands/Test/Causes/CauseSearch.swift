@@ -13,8 +13,6 @@ import Supervisor
 struct CauseSearch {
   /// The names of the causes that are no variations.
   static let (stallKind, faultKind): (String, String) = ("stall", "faults")
-  /// The number of failing seeds that are tried without stalls, before stalls are taken to be needed.
-  private static let seedsWithoutStalls: Int = 2
   /// The number of failures to expect among the seeds that test whether chance alone is the cause.
   ///
   /// If it is, all of those seeds pass in one search of twenty.
@@ -23,10 +21,8 @@ struct CauseSearch {
   private static let mostResamples: Int = 24
   /// A shift of the wall clock that no deadline notices, and that gives a generator seeded from it other numbers.
   private static let nudge: Nanoseconds = .microseconds(1)
-  /// The number of passing seeds that are tried to see what mends a failure of the usual machine.
-  private static let passingSeeds: Int = 3
   /// The variations in the order in which they are left out; of two that are each enough, the later one stays.
-  private static let suspects: [Variation] = [
+  static let suspects: [Variation] = [
     .speed, .fileTimes, .shortTransfers, .ports, .processors, .packages, .timeOfDay, .timeZone,
     .date, .listings, .order,
     .schedule, .addresses, .randomBytes, .hashSeeds,
@@ -40,7 +36,12 @@ struct CauseSearch {
   var hasFewestStalls: Bool = true
   /// The runs of the campaign that show the failure.
   let failing: [Trial]
-  private let passing: [UInt64]
+  /// The seeds of the campaign's runs that do not show it.
+  let passing: [UInt64]
+  /// Whether the failure has gone when its run was repeated without stalls.
+  var needsStalls: Bool = false
+  /// Whether the run is another if the wall clock starts a microsecond later.
+  var isSeededFromClock: Bool = false
   /// The number of seeds that may still test whether chance alone is the cause.
   private var resamples: Int
 
@@ -72,18 +73,16 @@ struct CauseSearch {
           "the injected faults; the replay names the deciding one", as: [Self.faultKind])
       }
     }
-    guard !dependsOnLastDigitsOfClock else {
-      return described(
-        "random numbers that are seeded from the clock", as: [Variation.randomBytes.rawValue])
-    }
-    let needsNoStalls: Bool = failing.prefix(Self.seedsWithoutStalls).contains { start in
-      attempt {
-        $0 = start
-        $0.choice.stalls = []
+    if !reduceToCommonVariations() {
+      if attempt({ $0.choice.stalls = [] }) {
+        reduceVariations()
+        resampleIfSeededFromClock()
+      } else {
+        needsStalls = !lab.reruns.isExhausted
+        guard reduceStalls() else { return unknown }
       }
+      resampleIfInDoubt()
     }
-    if needsNoStalls { reduceVariations() } else if !reduceStalls() { return unknown }
-    resampleIfInDoubt()
     let isUsual: Bool = trial.choice.varied.isEmpty && trial.choice.stalls?.isEmpty == true
     if isUsual { return causeOnUsualMachine() }
     if trial.choice.stalls?.isEmpty == true, trial.choice.varied.contains(.order), !needsChance,
@@ -164,6 +163,21 @@ struct CauseSearch {
     }
   }
 
+  /// Tries only what all failing runs have in common, which most often is the cause; returns whether it is.
+  private mutating func reduceToCommonVariations() -> Bool {
+    let (original, suspects): (Trial, [Variation]) = (trial, common.filter { !$0.isRandomSource })
+    guard failing.count > 1, !suspects.isEmpty,
+      attempt({ ($0.choice.varied, $0.choice.stalls) = (suspects, []) })
+    else { return false }
+    reduce { _ in true }
+    // With other random numbers, a failure that came by chance is likely to go.
+    var other: Trial = trial
+    other.choice.varied += original.choice.varied.filter(\.isRandomSource)
+    if !trial.choice.varied.isEmpty, shows(other) != false { return true }
+    trial = original
+    return false
+  }
+
   private mutating func reduceVariations() {
     if !attempt({ $0.choice.varied.removeAll { !$0.isRandomSource } }) {
       let common: [Variation] = common
@@ -177,6 +191,14 @@ struct CauseSearch {
     var nudged: Trial = trial
     nudged.choice.clockOffset = Self.nudge
     return shows(nudged) == false && shows(trial) == true
+  }
+
+  /// Looks for a time of day that is enough, if the run depends on the clock's last digits; returns whether one is.
+  @discardableResult
+  mutating func resampleIfSeededFromClock() -> Bool {
+    isSeededFromClock = dependsOnLastDigitsOfClock
+    return isSeededFromClock && lab.draws.variations.choice.varied.contains(.timeOfDay)
+      && resample([.timeOfDay])
   }
 
   /// Looks for a seed in which chance is enough, if all else that the run needs may only have moved its numbers.
@@ -199,7 +221,10 @@ struct CauseSearch {
       return false
     }
     let tests: [String] = test.flatMap { canSelect ? [$0.selector] : nil } ?? trial.choice.tests
-    let seeds: [UInt64] = failing.map(\.seed) + (1...UInt64(count)).map { trial.seed &+ $0 }
+    let later: [UInt64] = (1...UInt64(count) * VariationRound.length).map { trial.seed &+ $0 }
+    let seeds: [UInt64] = (failing.map(\.seed) + later).filter { seed in
+      sources.allSatisfy(lab.trial(of: seed).choice.varied.contains)
+    }
     let isEnough: Bool = seeds.prefix(count).contains { seed in
       attempt {
         ($0.seed, $0.choice.varied, $0.choice.stalls, $0.choice.tests) = (seed, sources, [], tests)
@@ -207,46 +232,5 @@ struct CauseSearch {
     }
     if isEnough { reduce { _ in true } }
     return isEnough
-  }
-
-  /// Explains a failure that needs nothing, by the variation with which another seed passes.
-  private mutating func causeOnUsualMachine() -> FailureCause {
-    let starts: [Trial] = passing.prefix(Self.passingSeeds).map { seed in
-      var start: Trial = lab.trial(of: seed)
-      (start.choice.stalls, start.choice.allowsOverload) = ([], trial.choice.allowsOverload)
-      return start
-    }
-    let random: [Trial] = starts.map { start in
-      var start: Trial = start
-      start.choice.varied.removeAll { !$0.isRandomSource }
-      return start
-    }
-    guard var other = (random + starts).first(where: { shows($0) == false }) else {
-      return lab.reruns.isExhausted
-        ? unknown
-        : described(
-          "none of the variations; it also fails on the usual machine without stalls", as: [])
-    }
-    let mending: [Variation] = fewest(of: Self.suspects.filter(other.choice.varied.contains)) {
-      kept in
-      other.choice.varied = Variation.allCases.filter(kept.contains)
-      return shows(other) == false
-    }
-    guard !lab.reruns.isExhausted else { return unknown }
-    other.choice.varied = mending
-    selectTest()
-    guard !mending.isEmpty else {
-      let hasServers: Bool = lab.context.arguments[.with] != nil
-      return described(
-        hasServers
-          ? "the timing of the network and of the servers"
-          : "unknown; it depends on the seed, but on no variation",
-        as: hasServers ? [Variation.schedule.rawValue] : [])
-    }
-    let words: String = Self.clauses(of: lab.machine(of: other), among: mending).joined(
-      separator: ", and ")
-    let text: String =
-      mending.allSatisfy(\.isRandomSource) ? words : "the usual machine; it passes if " + words
-    return described(text, as: mending.map(\.rawValue))
   }
 }

@@ -14,6 +14,8 @@ final class TestCauses {
   private static let (mostSeeds, mostRunsKept): (Int, Int) = (12, 64)
   /// The number of reruns that the cause of one failure usually takes.
   private static let usualReruns: Double = 16
+  /// The number of reruns that usually tell whether a failure needs stalls, or which variation.
+  private static let roughReruns: Int = 3
   /// The largest part of the time of `--for` that is set aside for causes.
   private static let largestShare: Double = 0.5
   /// Without `--for`, causes get as much time as the runs took, and at least so many seconds.
@@ -98,6 +100,10 @@ final class TestCauses {
     guard !lab.reruns.isExhausted else { return [] }
     lab.reruns.deadline =
       file.limits.deadline ?? Date() + max(Self.leastSeconds, Date().timeIntervalSince(began))
+    // The first failure gets its whole cause, and then each gets a rough one, in case the time runs out.
+    for (index, (group, trials)) in starts.filter({ !$0.trials.isEmpty }).enumerated() {
+      _ = search(for: group, from: trials, allowing: index == 0 ? .max : Self.roughReruns, in: lab)
+    }
     return (starts.filter { !$0.trials.isEmpty } + starts.filter(\.trials.isEmpty)).map {
       group, trials in
       var cause: FailureCause =
@@ -147,14 +153,15 @@ final class TestCauses {
     return []
   }
 
-  private func search(for group: CampaignResult.Group, from trials: [Trial], in lab: CauseLab)
-    -> FailureCause
-  {
+  private func search(
+    for group: CampaignResult.Group, from trials: [Trial], allowing reruns: Int = .max,
+    in lab: CauseLab
+  ) -> FailureCause {
     let passing: [UInt64] = runs.filter { !$0.signatures.contains(group.example.signature) }.map(
-      \.seed
-    ).sorted()
+      \.seed)
+    lab.reruns.beginSearch(allowing: reruns)
     var search: CauseSearch = CauseSearch(
-      for: group, failingIn: trials, passingIn: passing, in: lab)
+      for: group, failingIn: trials, passingIn: passing.sorted(), in: lab)
     return search.run()
   }
 
