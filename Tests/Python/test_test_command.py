@@ -68,6 +68,11 @@ def test_the_command_runs_as_from_the_shell_in_a_private_view(lab):
     assert (lab.folder / "data/old").read_text() == "old" and not (lab.folder / "new").exists()
 
 
+def test_a_link_that_a_test_makes_into_sys_leads_to_the_nodes_own(lab):
+    shell(lab, """set -e; ln -s /sys /tmp/link; ls -lR /tmp/link/block >/dev/null
+        test "$(cat /tmp/link/devices/system/cpu/online)" = "$(cat /sys/devices/system/cpu/online)" """)
+
+
 def test_the_rate_counts_the_runs_that_a_runner_without_names_of_passes_does_not_mention(lab):
     text = shell(lab, """
         case $ORRERY_SEED in 0x4) echo 'FAILED t.py::test_a - no'; echo '1 failed, 2 passed in 0.10s'; exit 1; esac

@@ -226,7 +226,8 @@ def test_tests_with_one_cause_share_a_row_with_a_command_for_the_users_machine(l
     assert "with the same cause: T.zone2" in text
     native = shlex.split(text.split("without Orrery: ")[1].split(" also ")[0])
     assert subprocess.run(native, cwd=lab.folder, stdout=subprocess.DEVNULL).returncode == 1
-    assert all("cause: the time zone is" in case.text for case in ElementTree.parse(lab.folder / "j.xml").iter("failure"))
+    failures = list(ElementTree.parse(lab.folder / "j.xml").iter("failure"))
+    assert failures and all("cause: the time zone is" in failure.text for failure in failures)
 
 
 @pytest.mark.parametrize("form, name", [("PEM", "testdata/server_test.go"), ("DER", "server.der")])

@@ -3,7 +3,7 @@ import OrreryPlatform
 import Supervisor
 import Text
 
-/// Finds out when the certificates in the current folder expire, so that no seed draws a date on which they are invalid.
+/// Finds out when the certificates in the current folder expire, so that no seed draws a later date.
 enum WorkspaceCertificates {
   /// The folders of tools, builds and dependencies, whose certificates are not those of the tests.
   private static let ignoredFolders: [String] = [

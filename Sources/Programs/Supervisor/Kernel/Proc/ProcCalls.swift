@@ -22,6 +22,9 @@ struct ProcCalls: ServerCallHandler {
         ProcWalk($0, from: tree.root, follows: false)
       }
     }
+    if mount.hasLinksToSys, let resolved = path.resolved, resolved.isPath(within: "/sys") {
+      return ProcWalk(resolved, from: tree.root, follows: path.follows)
+    }
     let isAbsolute: Bool = text.first == UInt8(ascii: "/")
     let rest: Substring.UTF8View = text.drop { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: ".") }
     guard

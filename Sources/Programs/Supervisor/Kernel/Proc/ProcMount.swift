@@ -23,6 +23,8 @@ final class ProcMount {
 
   /// Whether the program has ever opened any entry of `/proc` or `/sys`, and whether it has opened a folder there.
   private(set) var hasOpened: (entry: Bool, folder: Bool) = (false, false)
+  /// Whether the program has made a symbolic link into `/sys`, after which any path may lead there.
+  var hasLinksToSys: Bool = false
   /// When the program made its first system call, by the monotonic clock.
   let start: RawInstant
   private let view: FileView

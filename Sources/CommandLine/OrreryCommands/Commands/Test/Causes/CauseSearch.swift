@@ -123,7 +123,7 @@ struct CauseSearch {
     return true
   }
 
-  /// The fewest of some items that are enough for a condition, which holds for all of them; the first are dropped first.
+  /// The fewest of some items that are enough for a condition, which holds for all; the first are dropped first.
   func fewest<Item>(of items: [Item], mayBeNone: Bool = true, where holds: ([Item]) -> Bool)
     -> [Item]
   {

@@ -26,6 +26,13 @@ struct NameCalls: ServerCallHandler {
     return make(path)
   }
 
+  func makeLink(_ path: Location, to target: Pointer<UInt8>) -> Treatment {
+    if thread.string(at: target)?.isPath(within: "/sys") == true {
+      kernel.procMount.hasLinksToSys = true
+    }
+    return make(path)
+  }
+
   func link(_ source: Location, as path: Location) -> Treatment {
     change(source, failingInProc: EXDEV) {
       change(path, failingInProc: EEXIST) {

@@ -159,10 +159,10 @@ extension CallTable {
         }),
       SystemCall(
         "symlink", [.path, .path], probe: "symbolic_links",
-        servers: .simulated(.immediate) { NameCalls($0).make($0.entry(1)) }),
+        servers: .simulated(.immediate) { NameCalls($0).makeLink($0.entry(1), to: $0[0]) }),
       SystemCall(
         "symlinkat", [.path, .descriptor, .path], probe: "symbolic_links",
-        servers: .simulated(.immediate) { NameCalls($0).make($0.entryAt(1)) }),
+        servers: .simulated(.immediate) { NameCalls($0).makeLink($0.entryAt(1), to: $0[0]) }),
       SystemCall(
         "rmdir", [.path], probe: "directories",
         servers: .simulated(.immediate) { NameCalls($0).remove($0.entry(0)) }),
