@@ -51,7 +51,7 @@ struct SuitePlanTests {
     ("uv run -m pytest", "uv run -m pytest"), ("jest", "jest"),
   ])
   func optionsShuffle(command: String, expected: String) {
-    #expect(plan(.shuffled(seed: 7)).adjusting(words(command)).joined(separator: " ") == expected)
+    #expect(plan(.hashed(seed: 7)).adjusting(words(command)).joined(separator: " ") == expected)
   }
 
   @Test(arguments: [
@@ -97,15 +97,15 @@ struct SuitePlanTests {
   @Test func goAndCargoShuffleWithTheSameSeed() {
     let tests = [TestName("TestB/x", in: "m/a"), TestName("TestA", in: "m/a")]
     #expect(
-      native("go test -tags t ./... -run Test/x -db pg", tests, in: .shuffled(seed: 7))
+      native("go test -tags t ./... -run Test/x -db pg", tests, in: .hashed(seed: 7))
         == "go test m/a -tags t -db pg -count=1 -shuffle=7 -run ^(TestA|TestB)$/x")
     #expect(
-      native("cargo test", tests, in: .shuffled(seed: 7))
+      native("cargo test", tests, in: .hashed(seed: 7))
         == "env RUSTC_BOOTSTRAP=1 cargo test -- -Zunstable-options --shuffle-seed=7")
   }
 
   @Test func anUnseededShuffleHasNoNativeCommand() {
-    #expect(native("prove t", [], in: .shuffled(seed: 7)) == nil)
+    #expect(native("prove t", [], in: .hashed(seed: 7)) == nil)
     #expect(native("prove t", [], in: .reversed) == "prove --reverse t")
   }
 

@@ -44,7 +44,7 @@ extension SuitePlan {
       command = go(inner, running: tests)
     } else if CargoTest.isStarted(by: inner) {
       command = cargo(inner, running: tests, setting: &assignments)
-    } else if RSpec.isStarted(by: inner), case .shuffled(let seed) = order {
+    } else if RSpec.isStarted(by: inner), case .hashed(let seed) = order {
       command = inner.hasOption(["--order", "--seed", "--"]) ? nil : inner + ["--seed=\(seed)"]
     } else {
       let options: OrderOptions? = OrderOptions(for: inner, in: order)

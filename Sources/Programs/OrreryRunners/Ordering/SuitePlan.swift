@@ -5,7 +5,7 @@ import Text
 package enum RunOrder: Hashable, Sendable {
   case usual, reversed
   /// A shuffle, whose seed is in `1...99_999`, the range that GoogleTest accepts.
-  case shuffled(seed: UInt32)
+  case hashed(seed: UInt32)
 
   /// The seed of the shuffle that stands in for `reversed` in a runner that cannot reverse.
   private static let seedForReversed: UInt32 = 1
@@ -15,7 +15,7 @@ package enum RunOrder: Hashable, Sendable {
     switch self {
     case .usual: nil
     case .reversed: Self.seedForReversed
-    case .shuffled(let seed): seed
+    case .hashed(let seed): seed
     }
   }
 }

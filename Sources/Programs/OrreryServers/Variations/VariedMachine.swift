@@ -74,7 +74,7 @@ package struct VariedMachine: Sendable {
     }
     conditions.dateShift = conditions.dateShift + choice.clockOffset
     conditions.suiteFolder = String(SuitePlan.folder.dropFirst(NodePaths.output.count + 1))
-    conditions.suiteFiles = Dictionary(suite.files.map { ($0.name, $0.text) }) { $1 }
+    conditions.suiteFiles = suite.files.map { MachineConditions.File(name: $0.name, text: $0.text) }
   }
 
   /// Gives a variation the value whose turn it is, and returns the clause for that; nil if it has to stay as it is.
@@ -83,7 +83,7 @@ package struct VariedMachine: Sendable {
     case .order:
       let isReversed: Bool = turn % Self.reversedOneIn == 0
       suite.order =
-        isReversed ? .reversed : .shuffled(seed: UInt32(1 + draw.below(Self.mostShuffleSeeds)))
+        isReversed ? .reversed : .hashed(seed: UInt32(1 + draw.below(Self.mostShuffleSeeds)))
       return "the tests run in another order"
     case .packages:
       suite.runsPackagesAtOnce = true

@@ -12,7 +12,7 @@ extension Host {
     guard !conditions.suiteFiles.isEmpty else { return }
     let folder: String = "\(annex)/out/\(conditions.suiteFolder)"
     mkdir(folder, 0o755)
-    for (name, text) in conditions.suiteFiles { FileTree.write(text, to: "\(folder)/\(name)") }
+    for file in conditions.suiteFiles { FileTree.write(file.text, to: "\(folder)/\(file.name)") }
   }
 
   /// The time that a file gets if it is changed when the wall clock shows a time since the epoch.

@@ -15,6 +15,13 @@ package struct MachineConditions: Hashable, Sendable {
     package init(budget: Nanoseconds) { self.budget = budget }
   }
 
+  /// A file that a node gets before its program starts.
+  package struct File: Hashable, Sendable {
+    let (name, text): (String, String)
+
+    package init(name: String, text: String) { (self.name, self.text) = (name, text) }
+  }
+
   package var load: Load
   /// All stalls of the run; nil for those that the seed draws.
   package var stalls: [FixedStall]?
@@ -35,8 +42,8 @@ package struct MachineConditions: Hashable, Sendable {
   package var fileTick: Nanoseconds?
   /// The folder in which test runners find their order and selection, relative to `NodePaths.output`.
   package var suiteFolder: String = ""
-  /// The texts of the files in that folder, by name.
-  package var suiteFiles: [String: String] = [:]
+  /// The files in that folder.
+  package var suiteFiles: [File] = []
 
   package init(load: Load) { self.load = load }
 }

@@ -90,6 +90,11 @@ struct CauseSearch {
     {
       return cause
     }
+    return conclude()
+  }
+
+  /// Makes the run quick to replay, and says what the search has shown.
+  private mutating func conclude() -> FailureCause {
     let isFinished: Bool = !lab.reruns.isExhausted
     selectTest()
     // A replay has the seed's own budget.
