@@ -1,5 +1,3 @@
-package import Determinism
-
 /// What a failure of a test needs, as reruns that change one thing at a time have shown.
 package struct FailureCause: Codable, Hashable, Sendable {
   /// The names of the things that it needs, such as `order` or `stall`; empty if the reruns have not found any.
@@ -10,8 +8,8 @@ package struct FailureCause: Codable, Hashable, Sendable {
   package var seed: UInt64
   /// The options of `orrery test` that reduce that run to what the failure needs.
   package var replayOptions: [String] = []
-  /// The shortest stall with which the test still fails; nil if it needs none, or if that was not measured.
-  package var stall: Nanoseconds?
+  /// The nanoseconds of the shortest stall with which the test still fails; nil if it needs none, or was not measured.
+  package var stall: Int64?
   /// Whether the test fails only if it is stalled for longer than the user tolerates.
   package var isBeyondTolerance: Bool = false
   /// The other test that the failure depends on.

@@ -1,4 +1,3 @@
-import Determinism
 import Exploration
 
 /// The cause of a test's failure, as JSON shows it; scripts rely on these names.
@@ -12,7 +11,7 @@ struct CauseReport: Encodable {
 
   init(_ cause: FailureCause) {
     (kinds, text, seed) = (cause.kinds, cause.text, RunReport.seedText(cause.seed))
-    (stall_ns, test, native_command) = (cause.stall?.count, cause.test, cause.nativeCommand)
+    (stall_ns, test, native_command) = (cause.stall, cause.test, cause.nativeCommand)
   }
 }
 

@@ -54,7 +54,7 @@ extension CauseSearch {
       stalls.isEmpty ? [] : [held == .zero ? Variation.timeOfDay.rawValue : Self.stallKind]
     var cause: FailureCause = described(
       clauses.joined(separator: ", and "), as: kind + named.map(\.rawValue))
-    cause.stall = held == .zero ? nil : held
+    cause.stall = held == .zero ? nil : held.count
     cause.isBeyondTolerance = held > lab.tolerance
     cause.nativeCommand = stalls.isEmpty ? nativeCommand(running: []) : nil
     return cause

@@ -172,7 +172,7 @@ final class TestCauses {
     var cause: FailureCause = search(for: group, from: trials, in: lab)
     for first in trials.indices.dropFirst() where cause.isBeyondTolerance {
       let other: FailureCause = search(for: group, from: Array(trials[first...]), in: lab)
-      if other.stall ?? .zero < cause.stall ?? .zero { cause = other }
+      if other.stall ?? 0 < cause.stall ?? 0 { cause = other }
     }
     return cause
   }
