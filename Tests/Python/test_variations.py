@@ -66,6 +66,12 @@ static int passes(const char *name, int n) {
   if (IS("punctual")) return poll(0, 0, 10), now(CLOCK_MONOTONIC) - began < n * 1000000L;
   if (IS("quick")) return now(CLOCK_MONOTONIC) - began < n * 1000000L;
   if (IS("second")) return time(0) == time(0);
+  if (IS("steady")) {
+    long start = now(CLOCK_REALTIME);
+    for (int i = 0; i < 20; i++) time(0);
+    poll(0, 0, 10);
+    return labs(now(CLOCK_REALTIME) - start - (now(CLOCK_MONOTONIC) - began)) < 400000000;
+  }
   if (IS("day")) return today().tm_mday != 31;
   if (IS("leap")) return today().tm_yday != 59 || today().tm_mon != 1;
   if (IS("hour")) return today().tm_hour < 23 || today().tm_gmtoff;
@@ -179,7 +185,7 @@ def test_each_kind_is_found_and_named_and_its_command_repeats_it(lab, suite, nam
 
 
 def test_sound_tests_pass_as_they_do_on_linux_and_eight_seeds_try_every_variation(suite, program):
-    names = "joins edges90000 read16"
+    names = "joins edges90000 read16 steady1 steady2 steady3"
     subprocess.run([program, *names.split()], check=True, stdout=subprocess.DEVNULL)
     summary = suite(names, 0, "--runs 8")
     assert {test["outcome"] for test in summary["tests"]} == {"always_passes"}

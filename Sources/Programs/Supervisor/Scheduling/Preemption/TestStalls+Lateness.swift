@@ -109,6 +109,8 @@ extension TestStalls {
   func prepareTick(of thread: TracedThread, in kernel: SimulatedKernel) {
     guard let host = kernel.host, host.plan.names.count == 1, let round = conditions.load.tickRound
     else { return }
+    // One write may announce several tests.
+    guard kernel.heldUntil <= kernel.clock.now else { return }
     let ancestry: [TracedProcess] = Array(sequence(first: thread.process, next: \.parent))
     guard
       kernel.table.processes.allSatisfy({ other in
@@ -128,8 +130,8 @@ extension TestStalls {
     let readings: UInt64 = Self.readingsBeforeTick[
       Int(round % UInt64(Self.readingsBeforeTick.count))]
     window.tick = (kernel.clock.now + Self.tickMargin, readings)
-    // The program learns of the step only when the simulation resumes it.
-    kernel.heldUntil = kernel.clock.now + Nanoseconds(1)
+    // The program learns of the step only when the simulation resumes it, so the hold must outlast this call's cost.
+    kernel.heldUntil = kernel.clock.now + Self.tickMargin / 2
   }
 
   /// Counts a reading of the wall clock; returns true if the program is held until the full second before it.
