@@ -1,4 +1,5 @@
-"""Probes of the waits for record locks, System V semaphores and System V message queues."""
+"""Probes of the waits for record locks, System V semaphores and message queues, and of System V segments."""
+import ctypes
 import fcntl
 import os
 import signal
@@ -9,6 +10,7 @@ import time
 from probing import MS, attempt, call, in_child, later, probe, report, room
 
 SEMGET, SEMOP, SEMCTL, MSGGET, MSGSND, MSGRCV, MSGCTL, FCNTL, SEMTIMEDOP = 64, 65, 66, 68, 69, 70, 71, 72, 220
+SHMGET, SHMAT, SHMCTL, SHMDT, STAT = 29, 30, 31, 67, 2
 REMOVE, GETPID, GETVAL, NOWAIT, UNDO = 0, 11, 12, 0o4000, 0o10000
 
 
@@ -108,6 +110,20 @@ def message_queues():
         pass
     later(call, MSGRCV, queue, room("q4096x", 0), 4096, 2, 0)
     return seen + [call(MSGSND, queue, message, 4096, 0), call(MSGCTL, queue, REMOVE, 0)]
+
+
+@probe
+def segments():
+    segment, status = call(SHMGET, 0, 56, 0o600), room()
+
+    def state():
+        """The segment's mode, size and number of attachments."""
+        return call(SHMCTL, segment, STAT, status) or struct.unpack_from("20xH26xq32xq", status)
+    first, second = call(SHMAT, segment, 0, 0), call(SHMAT, segment, 0, 0)
+    ctypes.memmove(first, b"shared", 6)
+    seen = [ctypes.string_at(second), state(), in_child(state), call(SHMCTL, segment, REMOVE, 0), state()]
+    seen += [call(SHMDT, first), call(SHMDT, second), state()]
+    return seen + [call(SHMAT, segment, 0, 0), call(SHMGET, 0, 0, 0o600)]
 
 
 report()

@@ -5,7 +5,7 @@ import re
 import pytest
 
 HEAD = """
-import ctypes, fcntl, mmap, os, select, shutil, signal, socket, sys, threading, time
+import ctypes, fcntl, mmap, os, select, shutil, signal, socket, struct, sys, threading, time
 from pathlib import Path
 libc = ctypes.CDLL(None)
 def child(work):
@@ -16,6 +16,34 @@ def fails(call, *arguments):
     return False
 def snapshot():
     print("up"); time.sleep(1)
+"""
+
+SEGMENTS = """
+libc.shmat.restype = ctypes.c_long
+def attach(segment, flags=0):
+    return (ctypes.c_char * 9).from_address(libc.shmat(segment, None, flags))
+def status(segment):  # The key, mode, size and number of attachments.
+    fields = ctypes.create_string_buffer(112)
+    return None if libc.shmctl(segment, 2, fields) else struct.unpack_from("i16xH26xq32xq", fields)
+def remove(segment):
+    assert libc.shmctl(segment, 0, None) == 0
+"""
+
+# As PostgreSQL does, it refuses to start while its last segment is attached, and replaces that after a backend's crash.
+POSTMASTER = SEGMENTS + """
+def start():
+    if (old := libc.shmget(5432, 56, 0)) >= 0:
+        assert status(old)[3] == 0; remove(old)
+    segment = libc.shmget(5432, 56, 0o3600); header = attach(segment)
+    assert header.value == b""
+    header.value = b"%d" % segment; print("segment", segment)
+    return segment, header, [child(lambda: time.sleep(999)) for _ in "ab"]
+def restart(segment, header, backends):
+    assert header.value == b"%d" % segment and status(segment) == (5432, 0o600, 56, 3)
+    for backend in backends: os.kill(backend, 9); os.waitpid(backend, 0)
+    header.value = b"stale"; libc.shmdt(header)
+    return start()
+running = restart(*start())
 """
 
 # Each program checks what it had at the snapshot, and then destroys that for the next branch.
@@ -98,6 +126,31 @@ snapshot()
 assert (shared[0], shared[-1], wiped[0], hidden[0]) == (7, 0, 7, 7)
 assert os.waitpid(child(lambda: wiped[0]), 0)[1] == os.waitpid(writer, 0)[1] == 0 and shared[-1] == 9
 shared[0] = 1
+""", "postmaster": POSTMASTER + """
+snapshot()
+for expected in [2, 3]:
+    running = restart(*running)
+    assert running[0] == expected and status(expected - 1) is None
+""", "segments": SEGMENTS + """
+removed = libc.shmget(-7, 9, 0o1600); kept = attach(removed); kept.value = b"kept"; remove(removed)
+lone = libc.shmget(-7, 1 << 24, 0o1600); pages = attach(lone); pages.value = b"lone"; libc.shmdt(pages)
+remove(libc.shmget(0, 9, 0o600))
+viewed = libc.shmget(0, 9, 0o640); view, guarded = attach(viewed, 0o10000), attach(viewed)
+libc.mprotect(guarded, 9, 0); libc.shmctl(viewed, 11, None)
+closed = libc.shmget(0, 9, 0)
+def state():
+    maps = [line for line in Path("/proc/self/maps").read_text().splitlines() if "SYSV" in line]
+    return [status(segment) for segment in range(-1, 99)], maps
+before = state()
+snapshot()
+assert state() == before and libc.shmget(-7, 0, 0) == lone and libc.shmget(8, 0, 0) == -1
+pages = attach(lone)
+assert (kept.value, pages.value, view.value) == (b"kept", b"lone", b"")
+assert libc.mprotect(view, 9, 3) == -1 and libc.mprotect(guarded, 9, 3) == 0
+guarded.value = pages.value = b"new"; libc.shmdt(kept); remove(lone); remove(closed)
+assert view.value == b"new" and status(removed) is None and libc.shmget(8, 9, 0o3600) == 5
+# The real IDs of the later branches wrap around.
+assert [remove(made := libc.shmget(0, 9, 0o600)) or made for _ in range(58)] == list(range(6, 64))
 """, "pipes and sockets": """
 (reader, writer), (one, other), listener = os.pipe(), socket.socketpair(), socket.socket(socket.AF_UNIX)
 os.write(writer, b"unread"); listener.bind("door"); listener.listen(); one.setblocking(False)
@@ -198,13 +251,24 @@ def test_every_branch_has_the_state_of_the_snapshot(lab, state):
     assert text.count("snapshot 0 restored") == 4 and "without a snapshot" not in text, text
 
 
+@pytest.mark.parametrize("fault", ["crash", "power-loss"])
+def test_a_server_with_a_segment_restarts_in_a_branch(lab, fault):
+    script = [{"at": "1500ms", "for": "10ms", "do": fault, "node": "n1"}]
+    scenario(lab, STATES["postmaster"], faults={"script": script})
+    text = fuzz(lab)
+    assert text.count("snapshot 0 restored") == 4 and "without a snapshot" not in text, text
+
+
 @pytest.mark.parametrize("program, reason", [
     ("os.mkfifo('p'); os.open('p', os.O_RDWR); snapshot()", "a process has /node/p open"),
     ("child(int); time.sleep(0.1); snapshot(); os.wait()", "a process is a zombie"),
     ("libc.semget(1, 1, 0o1600); snapshot()", "a node has System V semaphores"),
-    ("snapshot(); assert libc.shmget(1, 9, 0o3600) >= 0", "a process has a new System V object"),
-    ("libc.shmat(libc.shmget(1, 9, 0o1600), 0, 0); snapshot(); assert libc.shmctl(0, 0, 0) == 0",
-     "a run has changed System V segments"),
+    ("snapshot(); assert libc.semget(1, 1, 0o3600) >= 0", "a process has a new System V semaphore"),
+    ("snapshot(); [libc.shmget(0, 9, 0o600) for _ in range(65)]", "a program has made over 64 System V segments"),
+    ("snapshot(); libc.shmctl(0, 14, ctypes.create_string_buffer(99))", "a process lists the System V segments"),
+    ("libc.shmget(0, 9, 0o4600); snapshot()", "a process has a segment of huge pages"),
+    pytest.param(SEGMENTS + "libc.mprotect(attach(libc.shmget(0, 8192, 0o600)), 1, 0); snapshot()",
+                 "a process has attached only a part of a System V segment", id="split segment"),
     ("snapshot(); assert libc.mq_open(b'/q', os.O_CREAT | os.O_EXCL, 0o600, None) >= 0",
      "a process has a POSIX message queue (mq_open)"),
     ("f = os.memfd_create('m', os.MFD_ALLOW_SEALING); snapshot(); fcntl.fcntl(f, fcntl.F_ADD_SEALS, fcntl.F_SEAL_SEAL)",
@@ -227,7 +291,6 @@ def test_every_branch_has_the_state_of_the_snapshot(lab, state):
     ("Path('f').touch(); snapshot(); os.setxattr('f', 'system.posix_acl_access', bytes.fromhex("
      "'02000000 01000600ffffffff 02000400e8030000 04000400ffffffff 10000400ffffffff 20000400ffffffff'))",
      "a run has changed /f"),
-    ("libc.shmget(1, 9, 0o1600); snapshot()", "no process has a System V segment attached"),
     ("pages = mmap.mmap(-1, 1, prot=mmap.PROT_READ); snapshot()", "shared memory is write-protected"),
     ("snapshot(); libc.prctl(36, 1)", "a process calls prctl"),
     ("Path('f').write_text('a'); pages = mmap.mmap(os.open('f', 0), 1, mmap.MAP_PRIVATE); snapshot(); open('f', 'w')",
@@ -290,8 +353,11 @@ assert os.wait()[1] == 0
     assert fuzz(lab).count("snapshot 0 restored") == 4
 
 
-def test_a_snapshot_hides_no_memory_from_the_limit(lab):
-    scenario(lab, "early = b'a' * (40 << 20); snapshot(); late = b'a' * (28 << 20)")
+@pytest.mark.parametrize("early", [
+    "early = b'a' * (40 << 20)", SEGMENTS + "ctypes.memset(attach(libc.shmget(0, 40 << 20, 0o600)), 1, 40 << 20)",
+], ids=["heap", "segment"])
+def test_a_snapshot_hides_no_memory_from_the_limit(lab, early):
+    scenario(lab, early + "; snapshot(); late = b'a' * (28 << 20)")
     output = lab.orrery("fuzz s.json5?system.options.memory_mib=64 --allow-scenario --runs 1 --no-story --json", 1)
     assert lab.finding(output)["property"] == "node-within-limits"
 
@@ -326,6 +392,16 @@ def test_reruns_begin_at_a_snapshot_and_say_the_same(lab, verb, load, depth):
     fast, slow = (lab.orrery(f"{verb} s.json5@1 --allow-scenario --json", ORRERY_SNAPSHOTS=mode)
                   for mode in ["log", "off"])
     assert f"snapshot {depth} restored" in fast and "snapshot" not in slow
+    assert fast[fast.index("{"):] == slow[slow.index("{"):]
+
+
+@pytest.mark.slow
+def test_a_later_snapshot_keeps_the_ids_of_segments(lab):
+    laps = BUSY.format(2_000_000).replace("time.sleep", "running = restart(*running); time.sleep")
+    scenario(lab, POSTMASTER + laps.replace("Path(", "assert running[0] == 41; Path("), 1, faults={"script": FAULTS})
+    fast, slow = (lab.orrery("explain s.json5@1 --allow-scenario --json", ORRERY_SNAPSHOTS=mode)
+                  for mode in ["log", "off"])
+    assert "snapshot 1 restored" in fast and "without a snapshot" not in fast and "differed" not in fast
     assert fast[fast.index("{"):] == slow[slow.index("{"):]
 
 

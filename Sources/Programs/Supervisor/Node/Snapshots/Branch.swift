@@ -39,6 +39,11 @@ final class Branch: TapeKeeper {
   /// snapshot.
   func giveUp(because reason: String) { end(with: .failed(SnapshotObstacle(reason))) }
 
+  /// The IDs of a program's System V segments; nil unless this run has restored the program.
+  func segmentIdentifiers(of kernel: SimulatedKernel) -> SegmentIdentifiers? {
+    origin.segmentIdentifiers(of: kernel)
+  }
+
   func run() {
     for case let host as Host in origin.tape.hosts { host.branch = self }
     Watchdog.restartAfterFork()

@@ -54,6 +54,11 @@ final class Snapshot {
     for (host, own) in zip(hosts, forks) { try host.restore(with: own) }
   }
 
+  /// The IDs of a frozen program's System V segments; nil for a program that has started since.
+  func segmentIdentifiers(of kernel: SimulatedKernel) -> SegmentIdentifiers? {
+    hosts.compactMap(\.segments).first { $0.kernel === kernel }?.identifiers
+  }
+
   /// Kills the later snapshots of the run, and then this snapshot's frozen programs.
   func discard() {
     later = nil

@@ -43,18 +43,34 @@ extension CallTable {
         "pkey_alloc", [.bits, .bits], all: .missing(with: ENOSPC),
         note: "The processor has no protection keys."),
       SystemCall("userfaultfd", [], note: "The wait of a thread that faults is not simulated."),
-    ] + nativeMemoryCalls.flatMap(\.self))
+    ] + segmentCalls + nativeMemoryCalls.flatMap(\.self))
+
+  private static let segmentCalls: [SystemCall] = [
+    SystemCall(
+      "shmget", [.int, .long, .bits], probe: "segments",
+      servers: .simulated(.immediate) { SegmentCalls($0).get() },
+      // `SHM_HUGETLB`.
+      unrestored: .ofNode("a segment of huge pages") { ($0[2] as Int32) & 0o4000 != 0 },
+      note: "A server has an IPC namespace of its own."),
+    SystemCall(
+      "shmat", [.int, .address, .bits], probe: "segments",
+      servers: .simulated(.immediate) { SegmentCalls($0).translate($0.slot(0)) }),
+    SystemCall(
+      "shmctl", [.int, .int, .address], probe: "segments",
+      servers: .partial(.immediate) { SegmentCalls($0).control($0.slot(0), command: $0[1]) },
+      note: "`IPC_STAT` gives real times and process IDs."),
+  ]
 
   private static let nativeMemoryCalls: [[SystemCall]] = [
-    SystemCall.native(
-      "brk munmap mlock munlock munlockall pkey_free shmat shmdt shmctl",
-      unrestored: nil),
+    SystemCall.native("brk munmap mlock munlock munlockall pkey_free shmdt", unrestored: nil),
     SystemCall.native("mlock2 mlockall", unrestored: .ofProcess("locks on future pages")),
     SystemCall.native(
       "remap_file_pages", unrestored: .ofProcess("a special mapping")),
     SystemCall.native(
-      "shmget semget msgget",
-      unrestored: .ofNode("a new System V object in a branch") { $0.kernel.isRestored },
+      "semget msgget",
+      unrestored: .ofNode("a new System V semaphore or message queue in a branch") {
+        $0.kernel.isRestored
+      },
       note: "A server has an IPC namespace of its own."),
     SystemCall.native(
       "mincore mbind set_mempolicy_home_node get_mempolicy migrate_pages move_pages",

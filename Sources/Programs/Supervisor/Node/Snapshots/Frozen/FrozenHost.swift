@@ -11,6 +11,8 @@ final class FrozenHost {
   /// Descriptors of the node's tmpfs mounts, which keep the paths valid by which their files are restored.
   private var mounts: [Descriptor] = []
   private var descriptors: FrozenDescriptors
+  /// The node's System V segments; nil until it is frozen, and if it runs no program.
+  private(set) var segments: FrozenSegments?
 
   private var kernel: SimulatedKernel? { host.program?.kernel }
 
@@ -63,10 +65,12 @@ final class FrozenHost {
     // A file that a branch makes again may get the inode of an orphan that is gone.
     for disk in host.ownDisks { disk.releaseOrphans() }
     for process in processes { try process.freeze(within: &budget) }
-    try SnapshotObstacle.unless(
-      processes.map(\.segmentCount).reduce(0, +) >= processes.first?.segmentsOfNode ?? 0,
-      "no process has a System V segment attached")
+    // A branch has not touched the pages of its segments, so they must be counted while they are attached.
     kernel?.memory.noteSnapshot(of: processes.map(\.process))
+    if let kernel = processes.first?.kernel {
+      segments = try FrozenSegments(
+        of: processes, knownBy: host.branch?.segmentIdentifiers(of: kernel), within: &budget)
+    }
     try descriptors.freeze()
   }
 
@@ -98,6 +102,7 @@ final class FrozenHost {
       }
       try child.makeProxyChild(below: parent)
     }
+    try segments?.restore()
     // This closes files, which would release the locks that come next.
     for process in processes { try process.restoreMemory() }
     let moves: [Inode: Inode] = Dictionary(try descriptors.restore() + folders.flatMap(\.moves)) {

@@ -5,13 +5,35 @@ import OrreryPlatform
 /// A snapshot's record of a process's memory that `fork` does not copy: shared mappings, and what `madvise` has
 /// excluded.
 struct FrozenMemory {
+  /// A mapping of a System V segment, whose inode is the segment's real ID.
+  struct Attachment {
+    fileprivate static let prefix: String = "/SYSV"
+    /// The flag `SHM_RDONLY` of `shmat`.
+    private static let readOnly: Int = 0o10_000
+
+    let mapping: Mapping
+    let mayWrite: Bool
+
+    /// The key with which the segment was made.
+    var key: Int? { Int(mapping.path.dropFirst(Self.prefix.count).prefix { $0 != " " }, radix: 16) }
+
+    func restore(to segment: Int, by inject: Injector) throws(SnapshotObstacle) {
+      let start: Int = mapping.addresses.lowerBound
+      try inject(.attachSegment, segment, start, mayWrite ? 0 : Self.readOnly)
+      try inject(.protect, start, mapping.addresses.count, mapping.protection)
+    }
+  }
+
   /// The ways to exclude memory from a fork, each with its flag in `smaps` and its advice, `MADV_DONTFORK` or
   /// `MADV_WIPEONFORK`.
   ///
   /// The advice with the next number undoes each.
   private static let exclusions: [(flag: String, advice: Int)] = [("dc", 10), ("wf", 18)]
-  private static let (page, removal): (Int, Int) = (4_096, 9)
+  /// The advice `MADV_REMOVE`.
+  private static let removal: Int = 9
 
+  /// The mappings that `FrozenSegments` saves and restores.
+  private(set) var attachments: [Attachment] = []
   private var excluded: [(addresses: Range<Int>, advice: Int)] = []
   /// The address ranges that `mlock` has locked, which a fork does not inherit.
   private var locked: [Range<Int>] = []
@@ -20,7 +42,7 @@ struct FrozenMemory {
   /// The files that the process maps privately, each with its status when the snapshot was taken.
   private var backing: [(file: Descriptor, status: stat)] = []
   private var nameless: [Mapping] = []
-  private var contents: [(address: Int, bytes: [UInt8])] = []
+  private var contents: [(addresses: Range<Int>, pages: FrozenPages)] = []
 
   /// Reads a process's memory mappings for a snapshot.
   ///
@@ -62,11 +84,12 @@ struct FrozenMemory {
     if let file = view.open(mapping.path) {
       return named.append((mapping, file.status.inode, mayWrite))
     }
-    try SnapshotObstacle.unless(!isSwapped, "shared memory is swapped out")
-    try SnapshotObstacle.unless(
-      mapping.addresses.count <= Injector.scratchSize * Self.page,
-      "a process maps over 1 GiB of shared memory")
-    if mayWrite { nameless.append(mapping) }
+    try FrozenPages.requireReadable(size: mapping.addresses.count, isSwapped: isSwapped)
+    if mapping.path.hasPrefix(Attachment.prefix) {
+      attachments.append(Attachment(mapping: mapping, mayWrite: mayWrite))
+    } else if mayWrite {
+      nameless.append(mapping)
+    }
   }
 
   /// Throws if a file that the process maps privately has changed since the snapshot.
@@ -81,9 +104,6 @@ struct FrozenMemory {
     }
   }
 
-  /// The IDs of the System V shared memory segments that the process has attached.
-  var segments: [Int] { nameless.filter { $0.path.hasPrefix("/SYSV") }.map { Int($0.inode) } }
-
   mutating func freeze(by inject: Injector, within budget: inout SnapshotBudget)
     throws(SnapshotObstacle)
   {
@@ -91,17 +111,10 @@ struct FrozenMemory {
       try inject(.advise, addresses.lowerBound, addresses.count, advice + 1)
     }
     for mapping in nameless {
-      let (start, size) = (mapping.addresses.lowerBound, mapping.addresses.count)
-      try inject(.residentPages, start, size, inject.scratch)
-      // A page of shared memory that is not resident is a hole; one of a deleted file may be on the disk.
       let isMemory: Bool = MemoryAccount.sharedNames.contains(where: mapping.path.hasPrefix)
-      let pages: [UInt8] = try inject.results(size / Self.page)
-      for run in pages.split(whereSeparator: { isMemory && $0 & 1 == 0 }) {
-        let (address, count) = (start + run.startIndex * Self.page, run.count * Self.page)
-        try budget.spend(count)
-        let bytes: [UInt8]? = inject.thread.read(count, at: Pointer(address))
-        contents.append((address, try SnapshotObstacle.need(bytes, "reading \(mapping.path)")))
-      }
+      let pages: FrozenPages = try FrozenPages(
+        at: mapping.addresses, isMemory: isMemory, by: inject, within: &budget)
+      contents.append((mapping.addresses, pages))
     }
   }
 
@@ -109,20 +122,14 @@ struct FrozenMemory {
     for mapping in nameless {
       try inject(.advise, mapping.addresses.lowerBound, mapping.addresses.count, Self.removal)
     }
-    for (address, bytes) in contents {
-      try SnapshotObstacle.unless(
-        inject.thread.write(all: bytes, to: Pointer(address)), "shared memory has shrunk")
-    }
+    for (addresses, pages) in contents { try pages.restore(at: addresses.lowerBound, by: inject) }
     for (mapping, inode, mayWrite) in named where view.open(mapping.path)?.status.inode != inode {
       let file: Int = try inject(
         .openAt, Int(AT_FDCWD), inject.lend(FileName.bytes(of: mapping.path)),
         Int(mayWrite ? O_RDWR : O_RDONLY))
-      let protection: Int32 = zip("rwx", [PROT_READ, PROT_WRITE, PROT_EXEC])
-        .reduce(0) { mapping.permissions.contains($1.0) ? $0 | $1.1 : $0 }
       try inject(
-        .map, mapping.addresses.lowerBound, mapping.addresses.count, Int(protection),
-        Int(MAP_SHARED | MAP_FIXED), file,
-        mapping.offset)
+        .map, mapping.addresses.lowerBound, mapping.addresses.count, mapping.protection,
+        Int(MAP_SHARED | MAP_FIXED), file, mapping.offset)
       try inject(.close, file)
     }
     for (addresses, advice) in excluded {
@@ -135,5 +142,11 @@ struct FrozenMemory {
 extension Mapping {
   /// A key that is equal for mappings of the same pages.
   fileprivate var identity: String { "\(device) \(inode) \(offset) \(addresses.count) \(path)" }
+
+  /// The permissions as `mmap` takes them.
+  fileprivate var protection: Int {
+    zip("rwx", [PROT_READ, PROT_WRITE, PROT_EXEC])
+      .reduce(0) { permissions.contains($1.0) ? $0 | Int($1.1) : $0 }
+  }
 }
 #endif

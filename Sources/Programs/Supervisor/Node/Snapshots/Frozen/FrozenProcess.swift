@@ -19,11 +19,8 @@ final class FrozenProcess {
   private var memory: FrozenMemory
   private var threads: [FrozenThread] = []
   private var deathSignal: Int32 = 0
-  private var sharedObjects: [Int32] = []
 
-  /// How many System V shared memory segments this process restores.
-  var segmentCount: Int { memory.segments.count }
-  var segmentsOfNode: Int { Int(sharedObjects.last ?? 0) }
+  var attachments: [FrozenMemory.Attachment] { memory.attachments }
 
   /// Checks that a process can be frozen for a snapshot and reads its state, without changing the process yet.
   ///
@@ -57,30 +54,6 @@ final class FrozenProcess {
     try SnapshotObstacle.unless(settings[1] == 0, "a process is a subreaper")
     deathSignal = process.proxy?.deathSignal ?? settings[0]
     try memory.freeze(by: inject, within: &budget)
-    sharedObjects = try surveySharedObjects()
-  }
-
-  /// Returns the modes of the process's System V segments, and for the first process the node's number of segments.
-  ///
-  /// These must not change between runs, since a removal cannot be undone.
-  private func surveySharedObjects() throws(SnapshotObstacle) -> [Int32] {
-    func field(_ index: Int, of call: RealCall, _ arguments: Int...) throws(SnapshotObstacle)
-      -> Int32
-    {
-      try inject.attempt(call, with: arguments + [inject.scratch]) < 0
-        ? 0 : inject.results(index + 1)[index]
-    }
-    let (status, queueTotals, segmentTotals, semaphoreTotals) = (2, 12, 14, 19)
-    var found: [Int32] = []
-    for segment in memory.segments {
-      found.append(try field(5, of: .controlSegment, segment, status))
-    }
-    guard process.parent == nil else { return found }
-    let others: Int32 =
-      try field(7, of: .controlSemaphores, 0, 0, semaphoreTotals)
-      + field(0, of: .controlQueue, 0, queueTotals)
-    try SnapshotObstacle.unless(others == 0, "a node has System V semaphores or message queues")
-    return found + [try field(0, of: .controlSegment, 0, segmentTotals)]
   }
 
   /// Reaps the forks from earlier runs, which stay zombies of the frozen process until then.
@@ -94,8 +67,6 @@ final class FrozenProcess {
   func fork(into group: pid_t) throws(SnapshotObstacle) -> pid_t {
     reapForks()
     try memory.requireUnchangedFiles()
-    try SnapshotObstacle.unless(
-      try surveySharedObjects() == sharedObjects, "a run has changed System V segments")
     let child: Injector = try inject.clone(flags: Int(SIGCHLD))
     try child(.control, Self.setDeathSignal, Int(SIGKILL))
     try child(.setGroup, 0, Int(group))
