@@ -134,11 +134,18 @@ let optimizedWithAssertions: [SwiftSetting] = [
   .unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug))
 ]
 
+/// The modules that handle each system call of a real program; debug builds still check their exclusive accesses.
+let supervising: Set<String> = ["Supervisor", "OrreryTCP", "OrreryDisk", "OrreryLinux"]
+let uncheckedAccesses: [SwiftSetting] = [
+  .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))
+]
+
 /// How a layer is optimised.
 func optimization(of layer: String) -> [SwiftSetting] {
   if ["OrreryConcurrency", "OrreryExhaustion"].contains(layer) { return scheduling }
   if cold.contains(layer) { return copies + small }
   if thin.contains(layer) { return unoptimized }
+  if supervising.contains(layer) { return copies + uncheckedAccesses }
   return copies + (inner.contains(layer) ? specialized : [])
     + (hot.contains(layer) ? optimizedWithAssertions : [])
 }

@@ -3,19 +3,22 @@ import OrreryDrivers
 import ProtocolKit
 import Scenarios
 import Simulation
+import Supervisor
 import Testing
 import Text
 
 @testable import OrreryServers
 
 struct AdversarialPresetTests {
-  private func scenario(faults: String = "", protocol name: String = "programs") throws -> Scenario
-  {
+  private func scenario(
+    faults: String = "", protocol name: String = "programs", servers: Int = 3, option: String = ""
+  ) throws -> Scenario {
     try Scenario(
       SourceText(
         """
         { orrery: 1, name: "s", summary: "s", clients: { workload: "set", command: ["c"], rate: 7 },
-          system: { protocol: "\(name)", roles: { db: 3 }, options: { programs: { db: { command: ["d"] } } } },
+          system: { protocol: "\(name)", roles: { db: \(servers) },
+            options: { programs: { db: { command: ["d"] } }, \(option) } },
           faults: { preset: "adversarial", \(faults) } }
         """, file: "s"))
   }
@@ -27,6 +30,19 @@ struct AdversarialPresetTests {
       #"system.options.settle="10s""#, #"faults.nemesis="scripted""#,
     ] { #expect(settings.contains(setting)) }
     #expect(!settings.contains { $0.hasPrefix("faults.preset") })
+  }
+
+  @Test(arguments: [
+    (3, "", 200...300), (1, "", 1_000...1_000), (3, "preemption: true", 1_000...1_000),
+    (3, "failpoints: true", 1_000...1_000),
+  ])
+  func oneBootInFourOfSeveralServersHasTheCostlyInstruments(
+    servers: Int, option: String, expected: ClosedRange<Int>
+  ) throws {
+    let options = try ServerOptions(of: scenario(servers: servers, option: option))
+    let lean = (0..<1_000).map { options.instrumented(forBoot: $0 * 4).plan.breakpoints.leanNodes }
+    #expect(expected.contains(lean.count(where: \.isEmpty)))
+    #expect(lean.allSatisfy { $0.isEmpty || $0 == 0..<servers })
   }
 
   @Test func onlyAKindWithItsOwnRateIsDrawn() throws {

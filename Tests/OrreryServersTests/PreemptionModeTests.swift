@@ -22,6 +22,7 @@ struct PreemptionModeTests {
     ("preemption: 'off'", false, false), ("preemption: false", false, false),
     ("preemption: 'starvation'", false, true), ("", false, true),
     ("preemption: 'full'", true, true), ("preemption: true", true, true),
+    ("preemption: 'swarm'", true, true),
   ])
   func `each state has a name`(option: String, stalls: Bool, starves: Bool) throws {
     let plan = try plan(option)

@@ -4,7 +4,7 @@ import Testing
 @testable import OrreryServers
 
 struct VariationRoundTests {
-  private let ofMachine = Variation.allCases.filter { !$0.isRandomSource }
+  private let ofMachine = Variation.allCases.filter { !$0.isRandomSource && $0 != .focus }
 
   private func turn(of variation: Variation, in seed: UInt64) -> UInt64? {
     VariationRound(of: seed, runsPerBoot: 1).turn(of: variation)
@@ -29,6 +29,17 @@ struct VariationRoundTests {
   @Test func `a campaign begins with a calm run, whatever its boots`() {
     let seed = VariationRound.calmSeed(near: 0x9e37_79b9)
     #expect([1, 8, 64].allSatisfy { VariationRound(of: seed, runsPerBoot: $0).isCalm })
+  }
+
+  @Test
+  func `most seeds may share a start, but none of the first eight, and no calm or overloaded one`()
+  {
+    let rounds = (UInt64(1)...96).map { VariationRound(of: $0, runsPerBoot: 1) }
+    let shared = rounds.compactMap(\.sharedSeed)
+    #expect(rounds.prefix(8).allSatisfy { $0.sharedSeed == nil })
+    #expect(rounds.filter { $0.isCalm || $0.isOverloaded }.allSatisfy { $0.sharedSeed == nil })
+    #expect(Set(shared) == [9, 33, 57, 81] && shared.count == 55)
+    #expect(rounds.allSatisfy { $0.surveySeed == 1 })
   }
 
   @Test func `a day is the next edge that comes before the latest date`() throws {

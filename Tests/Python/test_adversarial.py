@@ -66,6 +66,20 @@ def test_max_down_holds(lab, faults, most):
     assert max(counts) == most
 
 
+@pytest.mark.parametrize("preset", ["adversarial", "production"])
+@pytest.mark.slow
+def test_a_costly_start_makes_restarts_rarer(lab, preset):
+    def restarts(calls):
+        start = f"import os, time\nfor _ in range({calls}): os.getpid()\nprint('up'); time.sleep(999)"
+        server = {"command": ["/usr/bin/python3", "-S", "-c", start], "ready": {"log": "up"}}
+        scenario(lab, faults={"preset": preset, **({"mix": "restarts"} if preset == "production" else {})},
+                 phases={"chaos": "120s", "quiet": "20s"}, clients={"command": ["/bin/sleep", "120"]},
+                 system={"protocol": "programs", "roles": {"db": 3}, "options": {"programs": {"db": server}}})
+        logs = [lab.orrery(f"run s.json5 --allow-scenario --seed {seed} --log") for seed in (1, 2)]
+        return sum(len(re.findall(r"n\d restarts", log)) for log in logs)
+    assert 0 < 2 * restarts(30000) < restarts(0)
+
+
 def test_a_crash_at_time_zero_ends_on_time(lab):
     idle(lab, {"script": [{"at": "0s", "for": "1s", "do": "crash", "node": "db"}]})
     for seed in 1, 2, 3:

@@ -67,5 +67,17 @@ def test_java_threads_switch_within_an_increment(lab: Lab) -> None:
     assert "lost update" in hunt(lab, 1, f"JAVA_TOOL_OPTIONS=-Dsum=3 {shutil.which('java')} -cp /scenario Counter")
 
 
+@pytest.mark.skipif(not shutil.which("javac"), reason="needs a JDK")
+@pytest.mark.slow
+def test_a_jvm_keeps_its_class_data_archive_for_a_wildcard(lab: Lab) -> None:
+    lab.write("Main.java", "public class Main { public static void main(String[] words) {} }")
+    script = """javac Main.java; mkdir libs; for name in b c a; do jar cf libs/$name.jar Main.class; done
+        java -XX:ArchiveClassesAtExit=app.jsa -cp libs/b.jar:libs/c.jar:libs/a.jar Main"""
+    subprocess.run(["sh", "-ec", script], cwd=lab.folder, check=True)
+    lab.write("check", "#!/bin/sh\njava -XX:SharedArchiveFile=app.jsa -Xlog:class+load -cp 'libs/*' Main"
+                       " | grep 'Main source: shared objects file'")
+    lab.orrery("test --seed 1 --runs 1 -- ./check", PATH=f"{Path(shutil.which('java')).parent}:/usr/bin:/bin")
+
+
 def test_the_jar_matches_its_sources() -> None:
     subprocess.run([Path(__file__).parents[2] / "scripts/generate/java-agent", "--check"], check=True)

@@ -28,6 +28,36 @@ func main() {
     time.Sleep(20 * time.Millisecond)
 }"""
 
+# `busy KIND ROUNDS LAPS` computes and makes a call in each lap, and exits with 0 if its timer of 200 ms ends the loop.
+BUSY = r"""
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+static void ring(int signal) { _exit(0); }
+int main(int count, char **words) {
+  struct sockaddr_in at = {AF_INET, htons(7000), {htonl(INADDR_LOOPBACK)}};
+  int file = open("out", O_CREAT | O_WRONLY, 0644), server = socket(AF_INET, SOCK_STREAM, 0);
+  int client = socket(AF_INET, SOCK_STREAM, 0), rounds = atoi(words[2]);
+  bind(server, (void *)&at, sizeof at), listen(server, 1), connect(client, (void *)&at, sizeof at);
+  server = accept(server, 0, 0);
+  signal(SIGALRM, ring), ualarm(200000, 0);
+  for (int lap = atoi(words[3]); lap > 0; lap--) {
+    for (volatile int round = 0; round < rounds; round++) {}
+    char byte = 0;
+    switch (words[1][0]) {
+      case 'w': write(file, &byte, 1); break;
+      case 'o': time(0), close(open("out", O_RDONLY)); break;
+      case 'a': access("out", F_OK); break;
+      case 's': write(client, &byte, 1), read(server, &byte, 1); break;
+    }
+  }
+  return 1;
+}"""
+
 
 def python(lab, name, text):
     lab.write(name, PRELUDE + text)
@@ -66,6 +96,26 @@ else: raise SystemExit(1)
 def test_finite_work_stays_cheap(lab, work):
     scenario(lab, f"file, start = os.open(__file__, 0), now()\n{work}\nassert now() - start < 0.01")
     run(lab)
+
+
+@pytest.mark.parametrize("words, code", [
+    pytest.param("write 50000 3000", 0, marks=pytest.mark.slow),
+    pytest.param("open 50000 3000", 0, marks=pytest.mark.slow),
+    pytest.param("access 50000 3000", 0, marks=pytest.mark.slow),
+    pytest.param("send 0 20000", 0, marks=pytest.mark.slow),
+    ("write 100 3000", 1), ("write 50000 1500", 1)])
+def test_only_a_long_or_heavy_loop_lets_a_timer_fire(lab, words, code):
+    lab.write("busy.c", BUSY)
+    subprocess.run(["gcc", "-w", "-o", "busy", "busy.c"], cwd=lab.folder, check=True)
+    scenario(lab, ["./busy", *words.split()])
+    assert ("exited with code 1" in run(lab, code)) == bool(code)
+
+
+@pytest.mark.slow
+def test_a_busy_test_is_named(lab):
+    lab.write("test_it.py", "import unittest\nclass T(unittest.TestCase):\n def test_spins(self):\n  while True: pass\n")
+    output = lab.orrery("test --seed 1 --runs 1 --run-timeout 5s -- /usr/bin/python3 -m unittest", 2)
+    assert re.search(r"busy in test_spins .*\(the main thread of python3", output)
 
 
 def test_many_broken_connections_are_no_retry_loop(lab):

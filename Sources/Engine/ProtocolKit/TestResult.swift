@@ -52,6 +52,8 @@ package struct TestResult: Codable, Hashable, Sendable {
   package var position: Int?
   /// True if Orrery stalled a thread while the test ran; otherwise nil.
   package var hasMetStall: Bool?
+  /// True if Orrery has left the test out of a focused run, whose status is then `skipped`; otherwise nil.
+  package var isLeftOut: Bool?
 
   package init(_ name: String, in group: String = "", status: Status, message: String = "") {
     (self.name, self.group, self.status, self.message) = (name, group, status, message)

@@ -6,14 +6,17 @@ import Text
 enum AdversarialPreset {
   static let name: String = "adversarial"
 
+  static func hasOneServer(_ system: JSON5Value) -> Bool {
+    system[["roles"]]?.children.map(\.value.kind) == [.integer(1)]
+  }
+
   /// Adds the preset's defaults to the other sections, where a capsule keeps them.
   static func completing(_ written: JSON5Value) -> JSON5Value {
     guard let system = written[["system"]], system[["options"]] != nil else { return written }
-    let isSingle: Bool = system[["roles"]]?.children.map(\.value.kind) == [.integer(1)]
     let options: FaultPreset.Members = [
       ("failpoints", .flag(true)), ("timer_slack", .flag(true)), ("runs_per_boot", .integer(4)),
     ]
-    let settling: FaultPreset.Members = isSingle ? [] : [("settle", .text("10s"))]
+    let settling: FaultPreset.Members = hasOneServer(system) ? [] : [("settle", .text("10s"))]
     let document: JSON5Value =
       written.setting("system", to: system.filling("options", with: options + settling))
       .filling("phases", with: [("chaos", .text("30s")), ("quiet", .text("5s"))])

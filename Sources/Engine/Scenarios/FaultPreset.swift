@@ -33,8 +33,13 @@ enum FaultPreset: Equatable {
   func completing(_ written: JSON5Value) -> JSON5Value {
     var document: JSON5Value = written
     if let system = written[["system"]], system[["options", "programs"]] != nil {
+      // A scenario that asks for failpoints gets them in every boot.
+      let isSwarm: Bool =
+        self == .adversarial && !AdversarialPreset.hasOneServer(system)
+        && system[["options", "failpoints"]] == nil
+      let mode: JSON5Value = isSwarm ? .text("swarm") : .flag(true)
       document = written.setting(
-        "system", to: system.filling("options", with: [("preemption", .flag(true))]))
+        "system", to: system.filling("options", with: [("preemption", mode)]))
     }
     return switch self {
     case .adversarial: AdversarialPreset.completing(document)

@@ -77,6 +77,9 @@ public struct Scenario: Sendable {
   /// The document before a stress edited it, if one did.
   var unstressedDocument: JSON5Value?
 
+  /// A checksum of all that the scenario says.
+  package var checksum: Digest { Digest(of: Array(JSON5Writer.text(of: document).utf8)) }
+
   /// The system under test.
   public struct System: Sendable {
     /// The value that names the protocol.

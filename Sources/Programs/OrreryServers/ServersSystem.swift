@@ -35,14 +35,19 @@ extension Scenario {
     var programs = ExternalPrograms(
       commands: commands, nodes: options.plan.names, folder: options.plan.folder,
       transcribe: ProgramTranscript.of, realTimeReason: nil)
-    programs.runsPerBoot = options.runsPerBoot
+    (programs.runsPerBoot, programs.sharedStarts) = (
+      options.runsPerBoot, options.survey?.sharedStarts
+    )
     let deployment = Deployment(of: ServerMachine.self, running: programs) {
       [programs] seed, context in
-      let bootSeed: UInt64 = programs.bootSeed(of: seed)
       let context: RunContext = RunContext(context)
       let varied: ServerOptions = Rehearsal.backdating(options).varied(
-        for: seed, by: context.choice)
-      return ServerSession(of: Cluster(varied, seed: seed, bootSeed: bootSeed, in: context))
+        for: seed, by: context.choice
+      )
+      let bootSeed: UInt64 = varied.machine?.sharedSeed ?? programs.bootSeed(of: seed)
+      return ServerSession(
+        of: Cluster(
+          varied.instrumented(forBoot: bootSeed), seed: seed, bootSeed: bootSeed, in: context))
     }
     var setup = Setup<ServerMachine>(
       deployment, judges: options.clients.judges, waitingFunctions: options.clients.reportFunctions)

@@ -8,7 +8,7 @@ package struct BusyThread: Equatable, Sendable {
   private static let samplesPerVote: Int = 10
   private static let board: Mutex<(samples: [BusyThread?], winner: BusyThread?)> = Mutex(([], nil))
 
-  /// The thread's name, with those of its process and node.
+  /// The thread's name, with those of its process, its node and the test that is running.
   package let description: String
   /// Whether the thread's program has not been idle since the previous sample.
   let isRestless: Bool

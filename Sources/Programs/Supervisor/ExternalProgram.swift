@@ -47,12 +47,16 @@ package struct ProgramStep: Sendable {
   package var failure: ProgramFailure?
   /// The names of the system calls and features that the program asked for, and that the supervisor does not simulate.
   package var refusedCalls: [String] = []
+  /// How many system calls the supervisor has handled, which measures the step's cost alike on every machine.
+  package var calls: Int = 0
   /// The failpoints that the program has just reached, where it is paused so that a fault can be injected.
   package var failpoints: [FailpointHit] = []
   /// The runtimes, such as CPython, that have started a thread, and whether Orrery's hook preempts their threads.
   package var runtimes: [(name: String, isPreempted: Bool)] = []
   /// The names of the tests during which a stall has begun, as their runner announced them.
   package var stalledTests: [String] = []
+  /// Whether the program has paused because its first test begins, as `MachineConditions.sharesStart` asks.
+  package var hasBegunTests: Bool = false
   /// The function and the thread in which the program exceeded its limit of processor time, `ProgramLimits.spin`.
   package var spinningPlace: String?
   /// The threads of a deadlock, each of which waits without a timeout for a lock that the next one holds.

@@ -7,6 +7,7 @@ package struct RunContext: @unchecked Sendable {
   /// The recorder of the logs, files and traffic of one run of real servers; nil if they are not wanted.
   package var recording: ServerRecording?
   package var feed: ClusterFeed?
+  package var testUses: TestUseLog?
   package var instruments: Instruments = Instruments()
   /// What takes the place of the scenario's own choice among its variations, in a rerun that looks for a cause.
   package var choice: VariationChoice?

@@ -76,7 +76,7 @@ final class SupervisedProgram: ExternalProgram {
   private func runThreads() -> ProgramInstant? {
     let (clock, scheduler) = (kernel.clock, kernel.scheduler)
     while kernel.failure == nil {
-      if !kernel.streams.step.failpoints.isEmpty {
+      if !kernel.streams.step.failpoints.isEmpty || kernel.streams.step.hasBegunTests {
         kernel.heldUntil = max(kernel.heldUntil, clock.now + Self.failpointTime)
         return kernel.heldUntil
       }

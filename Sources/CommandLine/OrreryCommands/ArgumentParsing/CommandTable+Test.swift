@@ -42,6 +42,11 @@ extension CommandSpecification {
         .select, "TEST", .text,
         help: "Run only this test, as a replay command names it; may be repeated."),
       .value(
+        .changed, "REF", .text,
+        help:
+          "After one whole run, repeat only the tests that use a file which differs from this git commit."
+      ),
+      .value(
         .faults, "PRESET", .choice(["production", "adversarial"]),
         help: "Inject the faults of a preset into the servers."),
       .value(

@@ -82,6 +82,7 @@ extension OptionName<String> {
   static let vary = OptionName("vary")
   static let pin: OptionName = OptionName("pin")
   static let select: OptionName = OptionName("select")
+  static let changed: OptionName = OptionName("changed")
   static let stalls: OptionName = OptionName("stalls")
   static let between = OptionName("between")
   static let family = OptionName("family")

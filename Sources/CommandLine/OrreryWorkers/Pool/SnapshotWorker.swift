@@ -97,7 +97,9 @@ package final class SnapshotWorker: @unchecked Sendable {
     guard scenarios[question.scenario].runsServers, isTrusted else { return nil }
     let experiment: Experiment = scenarios[question.scenario].experiment
     switch question.matter {
-    case .outcome(nil) where experiment.runsPerBoot > 1 || sharesBoots:
+    case .outcome(nil)
+    where experiment.runsPerBoot > 1 || sharesBoots
+      || experiment.programs?.sharedStarts?.isShared(question.seed) == true:
       return checkedOutcome(of: question).map(Answer.outcome)
     case .outcomeOf:
       let text: String = runs.answer(StableJSON.line(question), takesSnapshots: true).text
@@ -142,7 +144,9 @@ package final class SnapshotWorker: @unchecked Sendable {
   /// instead. Only a later run can show that an earlier one has left state behind.
   private func isSampled(_ question: Question) -> Bool {
     let scenario: Int = sharesBoots ? 0 : question.scenario
-    let boot: (Int, UInt64) = (scenario, question.seed / scenarios[scenario].experiment.runsPerBoot)
+    let experiment: Experiment = scenarios[scenario].experiment
+    let start: UInt64? = experiment.programs?.sharedStarts?.group(question.seed)
+    let boot: (Int, UInt64) = (scenario, start ?? question.seed / experiment.runsPerBoot)
     let followsSibling: Bool = lastBoot.map { $0 == boot } ?? false
     lastBoot = boot
     countdowns[scenario] -= 1

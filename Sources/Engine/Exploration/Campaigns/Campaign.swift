@@ -51,7 +51,10 @@ public struct Campaign<Pool: WorkerPool> {
   ) throws(Pool.Failure) {
     while !workers.isEmpty {
       if !isStopping, isEnough() { stop() }
-      for index in workers.indices { fillQueue(ofWorkerAt: index) }
+      // Every worker gets one run before any gets a second, so that the first seeds are the first to end.
+      for length in 1...schedule.queueLength {
+        for index in workers.indices { fillQueue(ofWorkerAt: index, upTo: length) }
+      }
       for event in try pool.wait() {
         switch event {
         case .answered(let number, .outcome(let outcome)):
@@ -80,11 +83,11 @@ public struct Campaign<Pool: WorkerPool> {
     return index
   }
 
-  /// Gives a worker as many runs as it may hold, and dismisses it if it has nothing left to do.
-  private mutating func fillQueue(ofWorkerAt index: Int) {
+  /// Gives a worker runs until it holds so many, and dismisses it if it has nothing left to do.
+  private mutating func fillQueue(ofWorkerAt index: Int, upTo length: Int) {
     guard !isStopping, !workers[index].isDismissed else { return }
     let number: Int = workers[index].number
-    while workers[index].runs.count < schedule.queueLength,
+    while workers[index].runs.count < length,
       let run = schedule.nextRun(forWorkerAt: index, latestRuns: workers.map(\.latestRun))
     {
       workers[index].latestRun = run

@@ -1,3 +1,5 @@
+import Simulation
+
 /// The usual schedule of a campaign: the scenarios take turns, round after round, and every run is made.
 ///
 /// A run's scenario and seed follow from its ordinal alone, so a campaign can be sharded and resumed.
@@ -18,6 +20,8 @@ package struct RoundRobinSchedule: CampaignSchedule {
   private let runLimit: UInt64
   /// For each scenario, how many consecutive seeds share a boot; empty if no scenario shares boots.
   private let runsPerBoot: [UInt64]
+  /// For each scenario, the seeds that share the start of a test program; may be empty.
+  private var sharedStarts: [SharedStarts?] = []
   /// For each scenario, the boots that come before the randomly drawn ones; may be empty.
   private let firstBoots: [[UInt64]]
   /// The runs before `nextOrdinal` that no worker holds and that have not ended.
@@ -51,10 +55,20 @@ package struct RoundRobinSchedule: CampaignSchedule {
     pending = ended.missing.reversed().compactMap { run(at: $0) }
   }
 
+  /// This schedule, in which the runs that share the start of a test program go to the same worker.
+  package func grouping(by experiments: [Experiment]) -> RoundRobinSchedule {
+    precondition(experiments.count == shares.count, "each scenario has an experiment")
+    var schedule: RoundRobinSchedule = self
+    schedule.sharedStarts = experiments.map(\.programs?.sharedStarts)
+    return schedule
+  }
+
   /// Prefers a run with the worker's own boot, then one whose boot no worker has, and then any run.
   package mutating func nextRun(forWorkerAt index: Int, latestRuns: [CampaignRun?]) -> CampaignRun?
   {
-    guard let longestBoot = runsPerBoot.max() else { return pending.popLast() ?? takeFreshRun() }
+    guard let longestBoot = (runsPerBoot + sharedStarts.compactMap { $0?.span }).max() else {
+      return pending.popLast() ?? takeFreshRun()
+    }
     // The window spans a whole boot of every turn, and another boot for every worker.
     let window: Int = Int(longestBoot) * (turns.count + latestRuns.count)
     while pending.count < window, let run = takeFreshRun() { pending.insert(run, at: 0) }
@@ -71,7 +85,10 @@ package struct RoundRobinSchedule: CampaignSchedule {
 
   private func sharesBoot(_ run: CampaignRun, with other: CampaignRun?) -> Bool {
     guard let other, other.scenario == run.scenario else { return false }
-    let bootLength: UInt64 = runsPerBoot[run.scenario]
+    if let starts = sharedStarts.isEmpty ? nil : sharedStarts[run.scenario] {
+      return starts.group(run.seed).map { $0 == starts.group(other.seed) } ?? false
+    }
+    let bootLength: UInt64 = runsPerBoot.isEmpty ? 1 : runsPerBoot[run.scenario]
     return other.seed / bootLength == run.seed / bootLength
   }
 

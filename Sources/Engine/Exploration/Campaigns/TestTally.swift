@@ -31,6 +31,8 @@ package struct TestTally: Codable, Hashable, Sendable {
   private var undecided: Int?
   /// The number of runs in which the test met a stall.
   package private(set) var stalled: Int?
+  /// The number of focused runs that have left the test out, which are not among those that skipped it.
+  package private(set) var leftOut: Int?
   /// Why the test was skipped; of several reasons, the first in alphabetical order.
   package private(set) var skipReason: String?
   /// Whether the name comes from a JUnit report.
@@ -43,7 +45,8 @@ package struct TestTally: Codable, Hashable, Sendable {
     (group, name) = (result.group, result.name)
     (passed, failed) = (count(.passed) ?? 0, result.status.isFailure ? result.count : 0)
     (retried, unfinished) = (count(.passedOnRetry), count(.unfinished))
-    (skipped, undecided) = (count(.skipped), count(.undecided))
+    leftOut = result.isLeftOut == true ? 1 : nil
+    (skipped, undecided) = (leftOut == nil ? count(.skipped) : nil, count(.undecided))
     failure = failed > 0 ? Failure(message: result.message, seed: seed, ordinal: ordinal) : nil
     skipReason = skipped == nil || result.message.isEmpty ? nil : result.message
     (isFromReport, logName) = (result.isFromReport, result.logName)
@@ -94,7 +97,7 @@ package struct TestTally: Codable, Hashable, Sendable {
     failed = failed.saturatingSum(with: other.failed)
     (retried, unfinished) = (sum(retried, other.retried), sum(unfinished, other.unfinished))
     (skipped, undecided) = (sum(skipped, other.skipped), sum(undecided, other.undecided))
-    stalled = sum(stalled, other.stalled)
+    (stalled, leftOut) = (sum(stalled, other.stalled), sum(leftOut, other.leftOut))
     skipReason = [skipReason, other.skipReason].compactMap(\.self).min()
     logName = [logName, other.logName].compactMap(\.self).min()
     isFromReport = isFromReport ?? other.isFromReport
@@ -165,7 +168,7 @@ package struct SuiteTally: Codable, Hashable, Sendable {
     var digest: Digest = Digest()
     for result in results.inOrderOfLog { digest.absorb(result.id.dotted) }
     // JSON readers keep 32 bits exactly.
-    order = exactly(Int(digest.value >> 32))
+    order = results.contains { $0.isLeftOut == true } ? nil : exactly(Int(digest.value >> 32))
   }
 
   /// Returns the tally of both sets of runs.

@@ -55,7 +55,7 @@ public struct CampaignReview {
     return own + result.unrunScenarios.map { "no run of \($0) has ended" }
       + result.missedGoals.map { "never reached: \($0)" }
       + result.idleFaults.map { "configured but never hit: \($0)" } + result.shieldedData
-      + result.bypassedFaults + overdueFindings
+      + result.bypassedFaults + overdueFindings + testsLeftOut
   }
 
   /// What a campaign has not looked for.

@@ -96,6 +96,8 @@ package struct ExternalPrograms: Sendable {
   package let transcribe: Transcriber
   /// How many consecutive seeds have the same boot, the same clocks and the same variant.
   package var runsPerBoot: UInt64 = 1
+  /// The seeds whose runs are alike until the first test begins; nil if no two are.
+  package var sharedStarts: SharedStarts?
   private let obstacle: @Sendable () -> String?
 
   /// Describes programs; the reason is evaluated only when it is asked for.
@@ -119,6 +121,23 @@ package struct ExternalPrograms: Sendable {
 
   /// Whether they are real servers, and not Maelstrom's nodes.
   package var areServers: Bool { folder != nil }
+}
+
+/// Tells which runs of a test program can begin at the same snapshot of its runner.
+package struct SharedStarts: Sendable {
+  /// The most consecutive seeds that one group spans.
+  package let span: UInt64
+  /// A number that is equal for the seeds which would share a start; nil for a seed that never does.
+  package let group: @Sendable (UInt64) -> UInt64?
+  /// Whether a seed does share the start of its group; the answer may take a run of the whole suite.
+  package let isShared: @Sendable (UInt64) -> Bool
+
+  package init(
+    span: UInt64, group: @escaping @Sendable (UInt64) -> UInt64?,
+    isShared: @escaping @Sendable (UInt64) -> Bool
+  ) {
+    (self.span, self.group, self.isShared) = (span, group, isShared)
+  }
 }
 
 /// What the programs of one run did, a line each, in order.

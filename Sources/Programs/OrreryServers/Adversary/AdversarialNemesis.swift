@@ -31,6 +31,11 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
   private static let baseCombinations: Int64 = 20
   /// The length of chaos that allows one combination beyond `baseCombinations`.
   private static let timePerCombination: Nanoseconds = .seconds(3)
+  /// How often a combination is drawn at most, while `RestartPrice` declines its restarts.
+  ///
+  /// The last draw is played all the same, and then counts as that many combinations; that is the lot of a single
+  /// server, which nearly every combination restarts.
+  private static let mostDraws: Int64 = 6
   /// What a run may wait for before its first fault.
   ///
   /// One run in three waits for nothing, since a cluster that has not written yet has bugs of its own.
@@ -65,6 +70,7 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
   private let builder: CombinationFaultBuilder
   private var limits: WaitLimits
   private var interrupter: MaintenanceInterrupter
+  private var price: RestartPrice
   private var current: Combination?
   /// Whether the current combination counts as reached in the campaign's summary: true once it has placed a fault,
   /// false if `max_down` or the heal has cut it short, and nil before either.
@@ -91,6 +97,7 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
       if case .drivers(let workload) = cluster.options.clients { workload.interval } else { nil }
     limits = WaitLimits(within: scope.span, interval: interval)
     interrupter = MaintenanceInterrupter(by: dice)
+    price = RestartPrice(in: cluster)
     assignment = TargetAssignment(scope.cluster.servers, by: dice.next())
     steps = dice.pick(from: Self.openings)[...]
   }
@@ -166,11 +173,19 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
       cluster.reach.expect("combination \(combination.name)")
       return weight * preference
     }
-    guard let index = dice.next().weighted(weights) else { return }
-    let chosen: Combination = Self.combinations[index]
-    preferences[index] = max(preferences[index] / 2, Self.leastPreference)
-    (current, isComplete, steps) = (chosen, nil, chosen.steps(dice)[...])
-    assignment = TargetAssignment(ranking(servers), by: dice.next())
+    for draws in 1...Self.mostDraws {
+      guard let index = dice.next().weighted(weights) else { return }
+      let chosen: Combination = Self.combinations[index]
+      let drawn: [Step] = chosen.steps(dice)
+      let targets: TargetAssignment = TargetAssignment(ranking(servers), by: dice.next())
+      if !price.accepts(drawn.compactMap(\.restarted).flatMap { targets[$0] }, by: dice) {
+        guard draws == Self.mostDraws else { continue }
+        combinationsLeft -= draws - 1
+      }
+      preferences[index] = max(preferences[index] / 2, Self.leastPreference)
+      (current, isComplete, steps, assignment) = (chosen, nil, drawn[...], targets)
+      return
+    }
   }
 
   /// Draws the servers of the next combination: those that the clients use, another replica group, or all.
@@ -248,7 +263,8 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
     for event in events {
       let isReady: Bool = cluster[event.server].state == .ready
       guard
-        let template = interrupter.restart(after: event, isReady: isReady, of: monitor, by: dice)
+        let template = interrupter.restart(after: event, isReady: isReady, of: monitor, by: dice),
+        price.accepts([event.server], by: dice)
       else {
         continue
       }

@@ -104,6 +104,15 @@ struct Combination: Sendable {
     case promote
     /// Kills the servers whose recovery takes much longer than the boot did, as an operator would.
     case killStuck
+
+    /// The servers whose programs this step makes start again; nil if it restarts none.
+    var restarted: Target? {
+      switch self {
+      case .hold(.fault(let kind), let target), .flash(.fault(let kind), let target):
+        Targets.restarts.contains(kind) ? target : nil
+      default: nil
+      }
+    }
   }
 
   let name: String

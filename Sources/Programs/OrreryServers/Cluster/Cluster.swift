@@ -31,6 +31,8 @@ final class Cluster {
   private(set) var ending: Ending?
   /// How long the boot took, once it is over: the programs' clocks are that far ahead of the world's.
   private var lead: Int64?
+  /// The seed of the start that the run shares with others, until that start is over.
+  private(set) var sharedSeed: UInt64?
   /// When a node last ran.
   private var latest: Int64 = 0
   private var head: TapeHead?
@@ -45,13 +47,14 @@ final class Cluster {
     self.context = context
     self.options = options
     self.seed = seed
-    randomness = Randomness(seed: bootSeed)
+    (randomness, sharedSeed) = (Randomness(seed: bootSeed), options.machine?.sharedSeed)
     heal = Heal(isSteered: options.control.chaosEndsWithTest)
     let ids: [NodeID] = options.cluster.servers + options.cluster.clients
     log = ClusterLog(of: ids, recording: context.recording, heal: heal)
     verdicts = Verdicts(options, log: log)
     for action in options.actions { reach.expect("action \(action.name)") }
     options.machine?.count(in: reach)
+    options.countInstruments(in: reach)
     let users: [String] = ids.map { options.programs[options.role(of: $0)].user }
     do throws(ProgramFailure) {
       let head: TapeHead = try TapeHead(
@@ -117,13 +120,25 @@ final class Cluster {
     lead = duration
     if verdicts.failure == nil {
       started = duration
-      if head?.offerSnapshot(isOfBoot: true) == true { return ending = .frozen }
+      if sharedSeed == nil, head?.offerSnapshot(isOfBoot: true) == true { return ending = .frozen }
     }
-    randomness = Randomness(seed: seed)
+    randomness = Randomness(seed: sharedSeed ?? seed)
     for node in nodes { node.host.endBoot(drawingFrom: options.runsPerBoot > 1 ? seed : nil) }
     log.endBoot(of: nodes)
     log.recording?.lead = duration
     log.recording?.details?.endBoot(after: duration)
+  }
+
+  /// Ends a shared start when the first test begins; the run may become a snapshot here.
+  ///
+  /// It ends sooner if a node sends or syncs, since the world draws the time of that from the run's own seed.
+  func endSharedStart(after step: HostStep) {
+    guard sharedSeed != nil, !isOver,
+      step.program.hasBegunTests || !step.segments.isEmpty || step.sync != nil
+    else { return }
+    if head?.offerSnapshot(isOfBoot: true) == true { return ending = .frozen }
+    (randomness, sharedSeed) = (Randomness(seed: seed), nil)
+    for node in nodes { node.host.endBoot(drawingFrom: seed) }
   }
 
   /// Whether what waits for the heal may go on.

@@ -103,7 +103,10 @@ struct ServerMachine: StateMachine {
       if !node.isClient { show(activity, hasRecovered: !wasReady && node.state == .ready) }
       cluster.monitor?.activityMonitor?.see(activity, of: node)
       carryOut(activity, at: now, with: &effects)
-      guard node.client?.act(with: &effects) == true else { break }
+      let goesOn: Bool = node.client?.act(with: &effects) == true
+      cluster.endSharedStart(after: activity.step)
+      if cluster.ending == .frozen { return effects.endRun() }
+      guard goesOn else { break }
     }
     if verdicts.failure != nil { effects.setTimer(Timer.failure, after: .zero) }
   }

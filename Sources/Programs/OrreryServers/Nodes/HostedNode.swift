@@ -45,6 +45,8 @@ final class HostedNode {
   /// How often its program has started.
   private(set) var lives: UInt64 = 0
   private(set) var firstStart: Int64?
+  /// How many system calls its program has made before it was first ready.
+  var callsOfStart: Int = 0
   /// How far its wall clock is off when the world begins.
   var wallOffset: Int64 = 0
   var log: ServerLog = ServerLog()

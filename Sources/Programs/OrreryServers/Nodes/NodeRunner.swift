@@ -39,6 +39,7 @@ struct NodeRunner {
     for place in hostStep.alerted { cluster.alert(NodeID(place)) }
     for deed in hostStep.deeds { node.tell(ending: deed) }
     let step: ProgramStep = hostStep.program
+    if node.lives == 1, node.state.isStarting, !node.isClient { node.callsOfStart += step.calls }
     var activity: Activity = Activity(step: hostStep, lines: step.errors.map(\.text))
     let nextCheck: Int64? = followStart(of: node, in: &activity, at: now)
     verdicts.note(refused: step.refusedCalls, to: node, at: now)
@@ -134,7 +135,9 @@ struct NodeRunner {
     node.delayedStart = nil
     node.beginLife(at: now)
     let command: ServerCommand = node.program.expand(
-      node.command, with: node.variables + options.controlVariables(of: node, seed: cluster.seed),
+      node.command,
+      with: node.variables
+        + options.controlVariables(of: node, seed: cluster.sharedSeed ?? cluster.seed),
       replies: node.client?.repliesOnStdout == true)
     let draw: Draw = cluster.randomness.draw(
       .nodeChoice, 1 << 32 | UInt64(node.id.index), node.lives)

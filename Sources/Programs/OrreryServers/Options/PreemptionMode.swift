@@ -8,6 +8,8 @@ enum PreemptionMode: String, CaseIterable, Sendable {
   case starvation
   /// Threads are also stalled between system calls, in servers too. A scenario may also write `true`.
   case full
+  /// As `full` in some boots; in the others the servers have neither preemption nor failpoints at their functions.
+  case swarm
 }
 
 /// The values of a role's key `preemption`, which can exempt the role from the stalls of `PreemptionMode.full`.

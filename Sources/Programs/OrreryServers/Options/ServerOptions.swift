@@ -54,6 +54,10 @@ struct ServerOptions: Sendable {
   @Boxed private(set) var variations: VariationOptions?
   /// What the seed of one run has drawn of that.
   @Boxed var machine: VariedMachine?
+  /// What tells the focused runs; nil if there can be none.
+  @Boxed private(set) var survey: SuiteSurvey?
+  /// Whether only some boots have the costly instruments, as `PreemptionMode.swarm` says.
+  private(set) var drawsInstruments: Bool = false
   /// How many consecutive seeds have the same boot.
   private(set) var runsPerBoot: UInt64 = 1
 
@@ -97,6 +101,7 @@ struct ServerOptions: Sendable {
     try addMocks(at: options)
     try planSharing(at: options)
     try readVariables(at: options)
+    survey = SuiteSurvey(of: scenario, under: self)
   }
 
   private mutating func planNodes() {
@@ -160,7 +165,8 @@ struct ServerOptions: Sendable {
   private mutating func read(supervision section: inout StrictObject) throws(ScenarioError) {
     let preemption: PreemptionMode =
       try section.optional("preemption")?.preemption(ifTrue: .full, ifFalse: .off) ?? .starvation
-    plan.breakpoints.preempts = preemption == .full
+    plan.breakpoints.preempts = preemption == .full || preemption == .swarm
+    drawsInstruments = preemption == .swarm
     if preemption == .off { plan.breakpoints.slowNodes = 0..<0 }
     plan.breakpoints.hasFailpoints = try section.optional("failpoints")?.boolean() ?? false
     plan.hasTimerSlack = try section.optional("timer_slack")?.boolean() ?? false

@@ -53,6 +53,7 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
   /// The duration from which the nemesis derives its own times: one minute, or the chaos phase if that is shorter.
   private let timeScale: Nanoseconds
   private var mix: RunMix
+  private var price: RestartPrice
   private var shares: InjectionPointShares
   private var exitTracker: ExitTracker = ExitTracker()
   /// The time of the next chance for a fault that is not aimed.
@@ -80,6 +81,7 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
     timeScale = min(scope.span, Self.longestTimeScale)
     mix = RunMix(within: scope, timeScale: timeScale, by: dice)
     shares = InjectionPointShares(longest: timeScale / Self.longestShareDivisor)
+    price = RestartPrice(in: cluster)
     isOutageDue = mix.mix == .outage
   }
 
@@ -138,7 +140,10 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
       guard dice.next().between(.zero, every) < part * Int64(most / usual),
         dice.next().below(most) < intensity(of: kind),
         let victim = victim(of: kind, at: point, now: now),
-        !isBlocked(kind, at: now, in: plan) || dice.next().below(Self.overlapOdds) == 0
+        !isBlocked(kind, at: now, in: plan) || dice.next().below(Self.overlapOdds) == 0,
+        // A killed child process is replaced without a start of its whole server.
+        !Targets.restarts.contains(kind) || kind == .processKill
+          || price.accepts([victim.id], by: dice)
       else { continue }
       return entries(of: kind, at: victim, on: point?.link, now: now, in: plan)
     }

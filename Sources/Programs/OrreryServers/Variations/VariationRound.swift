@@ -13,6 +13,11 @@ package struct VariationRound: Sendable {
   /// A multiple of the period of calm runs for any `runs_per_boot` that is a power of two.
   private static let alignment: UInt64 = calmOneIn * 64
 
+  /// Of so many rounds of `length` seeds, all but the first may be focused.
+  private static let roundsPerCycle: UInt64 = 3
+  /// The number of seeds within which the focused ones share a start.
+  static let cycle: UInt64 = length * roundsPerCycle
+
   /// The number of the run's boot, which is zero for seed 1.
   private let number: UInt64
 
@@ -28,6 +33,15 @@ package struct VariationRound: Sendable {
   /// Whether tests may be stalled for longer than the usual budget.
   package var isOverloaded: Bool { number % Self.length == Self.length - 1 }
 
+  /// The calm seed with which a campaign that has this run usually begins; its run is the suite's survey.
+  var surveySeed: UInt64 { number - number % Self.alignment &+ 1 }
+
+  /// The seed of the start that this run shares if it is focused; nil if it always has a start of its own.
+  var sharedSeed: UInt64? {
+    let place: UInt64 = number % Self.alignment % Self.cycle
+    return place < Self.length || isCalm || isOverloaded ? nil : number - place &+ Self.length &+ 1
+  }
+
   /// The random value from which the details of a variation are drawn.
   func draw(for variation: Variation) -> Draw {
     Randomness(seed: number).draw(.swarm, Digest(of: Array(variation.rawValue.utf8)).value)
@@ -36,6 +50,7 @@ package struct VariationRound: Sendable {
   /// How many earlier runs have had a variation; nil if this run does not have it.
   func turn(of variation: Variation) -> UInt64? {
     guard !variation.isRandomSource else { return number }
+    precondition(variation != .focus, "the survey decides which runs are focused")
     let (block, rows): (UInt64, UInt64) = (number / Self.length, Self.length - 1)
     guard number % Self.length > 0 else { return nil }
     // Each variation's pattern rotates at its own pace, so that later seeds have other combinations.
@@ -66,7 +81,7 @@ extension Variation {
     case .shortTransfers: 0b0100010
     case .speed: 0b0011001
     case .fileTimes: 0b1000011
-    case .hashSeeds, .randomBytes, .addresses, .schedule: 0b1111111
+    case .hashSeeds, .randomBytes, .addresses, .schedule, .focus: 0b1111111
     }
   }
 }

@@ -33,6 +33,10 @@ package struct VariedMachine: Sendable {
   package private(set) var drawn: [(variation: Variation, words: String)] = []
   package private(set) var suite: SuitePlan = SuitePlan()
   package private(set) var conditions: MachineConditions
+  /// The focus whose selection the run has; nil if it has all tests, or those that were asked for.
+  private(set) var focus: SuiteFocus?
+  /// The seed of the start that the run shares with others; nil if it has its own.
+  var sharedSeed: UInt64? { conditions.sharesStart ? round.sharedSeed : nil }
   /// When the clock starts, to the second.
   package var start: CalendarTime {
     CalendarTime(
@@ -51,7 +55,7 @@ package struct VariedMachine: Sendable {
     round = VariationRound(of: seed, runsPerBoot: options.runsPerBoot)
     (date, latestDate) = (options.date, variations.latestDate)
     let hasTests: Bool = if case .testPrograms = options.clients { true } else { false }
-    applicable = Variation.allCases.filter {
+    applicable = Variation.allCases.filter { $0 != .focus }.filter {
       $0 == .speed
         ? hasTests && !options.plan.breakpoints.slowNodes.isEmpty
         : hasTests || $0 != .order && $0 != .packages
@@ -65,7 +69,12 @@ package struct VariedMachine: Sendable {
       conditions.load.tickRound = round.turn(of: .timeOfDay)
     }
     suite.selection = choice.tests.map(TestName.init(selector:))
-    for variation in applicable where choice.varied.contains(variation) {
+    if choice.varied.contains(.focus), let found = options.survey?.focus(in: round) {
+      adopt(found, selecting: choice.tests == variations.choice.tests)
+    }
+    for variation in applicable
+    where choice.varied.contains(variation) && (variation.isRandomSource || !conditions.sharesStart)
+    {
       guard variation != .processors || options.plan.processors == 1,
         let turn = round.turn(of: variation),
         let words = set(variation, turn: turn, by: round.draw(for: variation))
@@ -75,6 +84,13 @@ package struct VariedMachine: Sendable {
     conditions.dateShift = conditions.dateShift + choice.clockOffset
     conditions.suiteFolder = String(SuitePlan.folder.dropFirst(NodePaths.output.count + 1))
     conditions.suiteFiles = suite.files.map { MachineConditions.File(name: $0.name, text: $0.text) }
+  }
+
+  /// Makes the run a focused one; nothing in its conditions may then differ from the other seeds of its start.
+  private mutating func adopt(_ found: SuiteFocus, selecting: Bool) {
+    (conditions.sharesStart, conditions.load.tickRound) = (true, nil)
+    if selecting, !found.selection.isEmpty { (focus, suite.selection) = (found, found.selection) }
+    drawn.append((.focus, "the run is focused on the tests with threads or timers"))
   }
 
   /// Gives a variation the value whose turn it is, and returns the clause for that; nil if it has to stay as it is.
@@ -118,6 +134,7 @@ package struct VariedMachine: Sendable {
     case .randomBytes: return "random numbers that the test does not seed"
     case .addresses: return "the addresses of objects in memory"
     case .schedule: return "the order in which threads and processes run"
+    case .focus: return nil
     }
   }
 
@@ -151,7 +168,9 @@ package struct VariedMachine: Sendable {
     for variation in applicable where variation != .packages {
       reach.expect(ReachTally.variation + variation.rawValue)
     }
-    for (variation, _) in drawn { reach.count(ReachTally.variation + variation.rawValue) }
+    for (variation, _) in drawn where variation != .focus {
+      reach.count(ReachTally.variation + variation.rawValue)
+    }
     guard let latestDate, CalendarEdges.areLimited(after: date.time, by: latestDate) else { return }
     reach.expect("\(ReachTally.variation)dates after \(latestDate.day)")
   }

@@ -20,8 +20,8 @@ struct ThreadLoad {
   ///
   /// It is longer than a time slice under an interpreter's global lock.
   private static let leastRest: Nanoseconds = .milliseconds(20)
-  /// The factor by which the cost of calls grows more slowly for a thread that keeps sending data, and so probably
-  /// serves clients.
+  /// The factor by which the cost of calls grows more slowly for a thread that keeps sending data to other nodes, and
+  /// so probably serves clients.
   private static let discountForSending: Int64 = 16
   /// How many system calls the start of a process counts as.
   ///
@@ -61,6 +61,7 @@ struct ThreadLoad {
   /// The detector of whether the thread does real work between its clock readings, or only waits for the clock.
   var probe: ComputeProbe = ComputeProbe()
   var speedCheck: SpeedCheck = SpeedCheck()
+  var loop: WorkLoop = WorkLoop()
   /// Whether the thread's latest system call reads or writes data; writing log output does not count.
   var movesData: Bool = false
   /// Whether the thread has ever had a failed call that counts towards the detection of retry loops in `RetryStreak`.
@@ -124,7 +125,7 @@ struct ThreadLoad {
     readings += count
     let least: Nanoseconds = polls > Self.freePolls ? Self.pollCost : .zero
     guard max(readings, steady.readings) > Self.freeReadings else { return least }
-    probe.note(readings: count)
+    probe.note(readings: count, inRow: max(readings, steady.readings) - Self.freeReadings)
     let cost = { (total: Int64) -> Nanoseconds in
       min(Self.readingCostGrowth * (total - Self.freeReadings), Self.highestReadingCost) * count
     }
@@ -135,7 +136,17 @@ struct ThreadLoad {
 
   mutating func noteNewProcess() { for _ in 0..<Self.callsPerProcess { noteCall() } }
 
-  mutating func noteSend() { (callsSinceSend, polls) = (0, 0) }
+  /// Notes a send; one to the thread's own node is no sign that it serves clients.
+  mutating func noteSend(isLocal: Bool = false) {
+    polls = 0
+    if !isLocal { callsSinceSend = 0 }
+  }
+
+  /// Forgets how busy a runner has been, since a suite of short tests is no loop, and each test should meet the same time.
+  mutating func noteNewTest() {
+    (calls, callsSinceSend, callsSinceData, polls, readings, steady) = (0, 0, 0, 0, 0, (0, 0))
+    loop.end()
+  }
 
   mutating func noteLogging() { (movesData, polls) = (false, 0) }
 
@@ -163,7 +174,10 @@ struct ThreadLoad {
   mutating func endWait(after later: VirtualClock.Pauses, at now: ProgramInstant, isAtFutex: Bool) {
     guard later.all != pauses.all else { return }
     let isRest: Bool = later.idle != pauses.idle || !isAtFutex || now - waitStart >= Self.leastRest
-    if isRest { steady = (0, 0) }
+    if isRest {
+      steady = (0, 0)
+      loop.end()
+    }
     let forgive = { (count: Int64, amount: Int64) -> Int64 in isRest ? 0 : max(0, count - amount) }
     calls = forgive(calls, Self.callsForgivenPerWait)
     callsSinceSend = forgive(callsSinceSend, Self.callsForgivenPerWait)

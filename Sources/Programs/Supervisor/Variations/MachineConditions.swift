@@ -40,6 +40,8 @@ package struct MachineConditions: Hashable, Sendable {
   package var readingCost: Nanoseconds?
   /// The granularity of the times of files; nil for exact ones.
   package var fileTick: Nanoseconds?
+  /// Whether the node pauses when its first test begins, so that it can go on with another seed from there.
+  package var sharesStart: Bool = false
   /// The folder in which test runners find their order and selection, relative to `NodePaths.output`.
   package var suiteFolder: String = ""
   /// The files in that folder.

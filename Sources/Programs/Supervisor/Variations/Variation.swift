@@ -14,6 +14,8 @@ package enum Variation: String, CaseIterable, Sendable {
   case hashSeeds = "hash-seeds"
   case randomBytes = "random-bytes"
   case addresses, schedule
+  /// The run shares its runner's start with other seeds, and has only the tests that its schedule can affect.
+  case focus
 
   /// The sources of randomness, which every seed draws anew; a seed varies only some of the others.
   package static let randomSources: [Variation] = [.hashSeeds, .randomBytes, .addresses, .schedule]

@@ -48,7 +48,8 @@ struct CampaignLoop {
     let schedule: RoundRobinSchedule = RoundRobinSchedule(
       shares: header.shares ?? CampaignShares(files: files, seeds: extent.seeds).usual,
       seeds: extent.seeds, runLimit: extent.runLimit ?? .max, without: standing.ended,
-      runsPerBoot: files.map(\.experiment.runsPerBoot), firstBoots: header.firstBoots)
+      runsPerBoot: files.map(\.experiment.runsPerBoot), firstBoots: header.firstBoots
+    ).grouping(by: files.map(\.experiment))
     var reruns: FindingReruns = FindingReruns()
     try run(schedule, workers: header.jobs, recordingIn: results, baseline: baseline) {
       (loop, outcome, run) in

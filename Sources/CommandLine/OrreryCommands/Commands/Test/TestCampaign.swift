@@ -22,11 +22,13 @@ struct TestCampaign {
   private let began: Date = Date()
   /// The date on which the runs' clocks start, as `--date` takes it.
   private let date: String
+  /// The commit of `--changed`; nil without that option.
+  private let base: String?
   /// The command that runs the same tests on the user's machine.
   private let native: NativeTestCommand
 
-  init(_ context: CommandContext, date: String, native: NativeTestCommand) {
-    (self.context, self.date, self.native) = (context, date, native)
+  init(_ context: CommandContext, date: String, base: String?, native: NativeTestCommand) {
+    (self.context, self.date, self.base, self.native) = (context, date, base, native)
     // The summary gives a replay command for each failure, and that command tells the story.
     self.context.presentation.tellsStories = false
   }
@@ -97,8 +99,9 @@ struct TestCampaign {
     let options: [String] = [OptionName<String>.with, .faults].flatMap { option in
       context.arguments[option].map { ["--\(option.text)", $0] } ?? []
     }
+    let change: [String] = base.map { ["--changed", $0] } ?? []
     return TestReplayCommand(
-      options: options + TestVariations.givenOptions(in: context) + ["--date", date],
+      options: options + change + TestVariations.givenOptions(in: context) + ["--date", date],
       command: context.arguments.words)
   }
 }

@@ -4,6 +4,8 @@ import OrreryImport
 import OrreryLinux
 import OrreryPlatform
 import OrreryRunners
+import OrreryServers
+import ProtocolKit
 import Scenarios
 import Simulation
 import Synchronization
@@ -27,7 +29,8 @@ struct TestCommand {
     // The user has typed the command, and so allowed it.
     ProgramPermission.trustsNamedScenarios.store(true, ordering: .relaxed)
     let chosenDate: String? = try TestDate.given(in: context)
-    let variations: TestVariations = try TestVariations(context)
+    var variations: TestVariations = try TestVariations(context)
+    let changed: ChangedTests? = try ChangedTests(context)
     let base: JSON5Value = try servers()
     let runner: TestRunner = TestRunner(
       of: context.arguments.words, with: TestScenario.environment(of: base), in: context)
@@ -38,6 +41,12 @@ struct TestCommand {
       chosenDate ?? base[["system", "options", "date"]]?.scalar ?? TestDate.afterFiles(in: context)
     var scenario: TestScenario = TestScenario(
       of: prepared.simulated, named: context.arguments.words[0], on: date, around: base)
+    if let changed {
+      scenario.vary(by: .object(of: []))
+      let tests: [TestName] = try changed.selection(
+        inScenarioAt: scenario.write(), seed: Self.calmSeed, isBuilt: prepared.isBuilt)
+      variations.select(tests.map(\.selector))
+    }
     if let preset = context.arguments[.faults] {
       scenario.vary(by: .object(of: []))
       scenario.addFaults(of: preset, lasting: try length(of: scenario))
@@ -45,7 +54,8 @@ struct TestCommand {
     // The faults are placed before this, so that a replay with fewer variations has the same ones.
     scenario.vary(by: variations.section(from: date))
     let path: String = try scenario.write()
-    let campaign: TestCampaign = TestCampaign(context, date: date, native: prepared.native)
+    let campaign: TestCampaign = TestCampaign(
+      context, date: date, base: changed?.commit, native: prepared.native)
     if prepared.isBuilt {
       try BuildStamp.record(
         forScenarioAt: path, builtSince: began, by: campaign.replayCommand, in: context)

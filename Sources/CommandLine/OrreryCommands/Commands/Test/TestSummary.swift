@@ -127,6 +127,17 @@ struct TestSummary {
       ]
   }
 
+  /// How many runs the tests have had, if focused runs have left some out.
+  private var focus: [String] {
+    let rare: [Int] = table.tests.filter { $0.tally.leftOut != nil }.map(table.runs(of:))
+    guard let least = rare.min() else { return [] }
+    let others: Int = table.tests.count { $0.standing != .skipped && $0.tally.leftOut == nil }
+    return [
+      "\(TextLayout.grouped(table.runs)) for \(TextLayout.counted(others, noun: "test")) with threads or timers, "
+        + "and \(TextLayout.grouped(least)) for the other \(TextLayout.grouped(rare.count))"
+    ]
+  }
+
   /// The first few names of the tests with a standing, as one sentence; none if there are no such tests.
   private func names(of standing: TestTable.Standing, after opening: String = "") -> [String] {
     let all: [String] = table.tests.filter { $0.standing == standing }.map(\.name)
@@ -161,7 +172,8 @@ struct TestSummary {
       ("fails", omitted > 0 ? ["\(omitted) more, which --json and --junit list"] : []),
       ("passes", names(of: .alwaysPasses) + partial + unnamedPasses),
       ("skipped", names(of: .skipped)),
-      ("stalls", stalls), ("faults", hits.isEmpty ? [] : [hits.joined(separator: ", ")]),
+      ("runs", focus), ("stalls", stalls),
+      ("faults", hits.isEmpty ? [] : [hits.joined(separator: ", ")]),
       ("note", needsAdvice ? [advice] : []), ("untested", review.unexplored),
       ("undecided", names(of: .undecided) + gaps),
     ]

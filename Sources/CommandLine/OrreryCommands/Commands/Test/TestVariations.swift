@@ -58,8 +58,11 @@ struct TestVariations {
         "--select cannot choose the tests of this command\n  give your test runner a filter instead"
       )
     }
-    if !tests.isEmpty { add("tests", tests) }
+    select(tests)
   }
+
+  /// Restricts the runs to some tests; with none, they have all.
+  mutating func select(_ tests: [String]) { if !tests.isEmpty { add("tests", tests) } }
 
   /// The section for a scenario whose clock usually starts on a date.
   func section(from date: String) -> JSON5Value {

@@ -85,10 +85,10 @@ extension TestTable {
 
   /// How often a test had each outcome, as in `failed in 2 of 8 runs (25 %), not reached in 1`.
   package func rate(of test: Test) -> String {
-    let tally: TestTally = test.tally
+    let (tally, runs): (TestTally, Int) = (test.tally, runs(of: test))
     let head: String =
       tally.failed > 0
-      ? rate(ofFailures: tally.failed)
+      ? Self.rate(ofFailures: tally.failed, in: runs)
       : tally.passed > 0
         ? "passed in \(tally.passed) of \(TextLayout.counted(runs, noun: "run"))" : ""
     let others: [(words: String, count: Int)] = [
@@ -101,10 +101,12 @@ extension TestTable {
       $0.count == runs && head.isEmpty
         ? "\($0.words) in every run" : runs == 1 ? $0.words : "\($0.words) in \($0.count)"
     }
-    return ([head] + clauses).filter { !$0.isEmpty }.joined(separator: ", ")
+    let omission: String =
+      tally.leftOut.map { "left out of " + TextLayout.counted($0, noun: "focused run") } ?? ""
+    return ([head] + clauses + [omission]).filter { !$0.isEmpty }.joined(separator: ", ")
   }
 
-  private func rate(ofFailures failures: Int) -> String {
+  private static func rate(ofFailures failures: Int, in runs: Int) -> String {
     guard failures < runs else {
       return runs <= 1 ? "failed in its one run" : "failed in all \(runs) runs"
     }
@@ -155,7 +157,7 @@ extension TestTable {
       name: name,
       standing: findings.areOnlySensitiveToLoad
         ? .sensitiveToLoad : failures < runs ? .flaky : .alwaysFails,
-      rate: rate(ofFailures: failures),
+      rate: Self.rate(ofFailures: failures, in: runs),
       examples: findings.isEmpty
         ? fallback : findings.map { example(of: $0, text: $0.example.plainDetail) },
       isKnown: review.areKnown(findings.filter { !$0.isSensitiveToLoad }))

@@ -96,13 +96,14 @@ package struct TestTable {
   }
 
   private static func standing(of test: TestTally, in runs: Int, namesPasses: Bool) -> Standing {
+    let asked: Int = runs - (test.leftOut ?? 0)
     if test.failed > 0 {
       let mayHavePassed: Bool = !namesPasses && test.mentions < runs
       if test.passed > 0 || test.runs(with: .passedOnRetry) > 0 || mayHavePassed { return .flaky }
-      return test.failed >= runs ? .alwaysFails : .failsWhenRun
+      return test.failed >= asked ? .alwaysFails : .failsWhenRun
     }
     if test.runs(with: .undecided) > 0 { return .undecided }
-    return test.passed == 0 ? .skipped : test.passed >= runs ? .alwaysPasses : .passesWhenRun
+    return test.passed == 0 ? .skipped : test.passed >= asked ? .alwaysPasses : .passesWhenRun
   }
 
   /// Joins the tallies that one test has under two names, because some runs ended early.
@@ -147,6 +148,9 @@ package struct TestTable {
   /// How many of the named tests have met a stall in some run.
   package var stalled: Int { tests.count { $0.tally.stalled != nil } }
 
+  /// The number of runs that were to run a test, which are all but the focused runs that left it out.
+  package func runs(of test: Test) -> Int { max(0, runs - (test.tally.leftOut ?? 0)) }
+
   /// How many tests no run has attempted, including the most that one run has skipped without naming them.
   package var skipped: Int {
     tests.count { $0.standing == .skipped } + (suite?.unnamedSkipped.most ?? 0)
@@ -177,7 +181,7 @@ package struct TestTable {
 extension TestTally {
   /// The number of runs that have reported any outcome for the test.
   var mentions: Int {
-    [failed, runs(with: .skipped), runs(with: .undecided)].reduce(passed) {
+    [failed, runs(with: .skipped), runs(with: .undecided), leftOut ?? 0].reduce(passed) {
       $0.saturatingSum(with: $1)
     }
   }

@@ -21,6 +21,7 @@ enum TestTableReport {
       let skipped: Int
       let undecided: Int
       let not_reached: Int?
+      let left_out: Int?
     }
 
     let scenario: String
@@ -47,9 +48,9 @@ enum TestTableReport {
         passed_on_retry: tally.runs(with: .passedOnRetry),
         unfinished: tally.runs(with: .unfinished),
         skipped: tally.runs(with: .skipped), undecided: tally.runs(with: .undecided),
-        not_reached: table.runsThatMissed(test))
+        not_reached: table.runsThatMissed(test), left_out: tally.leftOut)
       stalled_runs = tally.stalled ?? 0
-      failure_rate = Double(tally.failed) / Double(max(1, table.runs, tally.failed))
+      failure_rate = Double(tally.failed) / Double(max(1, table.runs(of: test), tally.failed))
       seeds = tally.failingSeeds.map(RunReport.seedText)
       message = tally.failure.flatMap { $0.message.isEmpty ? nil : $0.message }
       skip_reason = tally.skipReason

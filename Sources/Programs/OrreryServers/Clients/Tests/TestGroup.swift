@@ -1,6 +1,7 @@
 import Determinism
 import OrreryRunners
 import ProtocolKit
+import Supervisor
 import Text
 
 /// The test clients of a run, which ends with the last of them, whether or not the servers have recovered.
@@ -38,6 +39,10 @@ final class TestGroup: ClientGroup {
       }
       return result
     }
+    // A run that has reported no test has not reached the others either.
+    if let focus = options.machine?.focus, !results.isEmpty {
+      caveats.tests = (caveats.tests + focus.omissions(beside: results)).combinedByName
+    }
     guard let count else { return }
     caveats.metrics.append(Metric("tests that ran", hits: count.ran, of: count.ran + count.skipped))
   }
@@ -46,6 +51,12 @@ final class TestGroup: ClientGroup {
   func record(_ outcome: SuiteOutcome) {
     results += outcome.tests
     if let more = outcome.count { count = (count ?? TestCount()) + more }
+    guard tests.count == 1, let round = options.machine?.round else { return }
+    let context: RunContext = cluster.context
+    context.testUses?.uses = tests[0].node.host.testUses
+    guard cluster.seed == round.surveySeed, context.choice == nil, context.instruments.stalls == nil
+    else { return }
+    options.survey?.record(results.combinedByName, doing: tests[0].node.host.testUses, in: round)
   }
 
   func endIfDone(as test: some TestClient, with effects: inout Effects<Frame>) {

@@ -14,6 +14,9 @@ package struct BreakpointPlan: Hashable, Sendable {
   /// The nodes that get no breakpoints for delaying threads, since finding the instructions for those in a large
   /// program is costly.
   package var steadyNodes: [Int] = []
+  /// The nodes that in this boot get none of the costly instruments: breakpoints for delaying threads, the hooks of
+  /// runtimes, and fault injection points at rarely called functions.
+  package var leanNodes: Range<Int> = 0..<0
   /// The nodes on which some seeds keep a thread or process from running for up to seconds, as a loaded machine would.
   package var slowNodes: Range<Int> = 0..<0
   /// Whether rarely called functions and file operations are automatic fault injection points.

@@ -20,14 +20,15 @@ struct Breakpoints {
     guard let host = kernel.host, !launch.isSetup else { return nil }
     let isDriver: Bool = launch.server?.1 == true
     (self.kernel, failpoints) = (kernel, host.failpoints)
+    let isLean: Bool = host.plan.breakpoints.leanNodes.contains(host.nodeIndex)
     // A run that is to have no stalls needs no sites, and is much quicker without them.
     let isSteady: Bool =
-      host.plan.breakpoints.steadyNodes.contains(host.nodeIndex)
+      isLean || host.plan.breakpoints.steadyNodes.contains(host.nodeIndex)
       || host.plan.conditions?.stalls?.isEmpty == true
     watch = kernel.stalls.flatMap {
       host.plan.breakpoints.preempts && !isSteady ? SiteWatch(of: kernel, granting: $0) : nil
     }
-    hasRareFunctions = failpoints.isAutomatic && !isDriver
+    hasRareFunctions = failpoints.hasRareFunctions && !isDriver
     guard hasOtherUse || hasRareFunctions, !isDriver || failpoints.hasMarks else { return nil }
   }
 

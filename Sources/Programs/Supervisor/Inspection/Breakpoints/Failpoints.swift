@@ -30,12 +30,15 @@ final class Failpoints {
   /// The scenario's marks (fault injection points) whose functions are in no file that the node has loaded so far.
   private(set) var unresolved: [BreakpointPlan.Mark]
   let isAutomatic: Bool
+  /// Whether the automatic points include `rare-function`, which needs a breakpoint in every function.
+  let hasRareFunctions: Bool
   private let marks: [BreakpointPlan.Mark]
   private var randomness: Randomness
   private var files: [ObjectIdentifier: File] = [:]
 
   init(of node: Int, in plan: BreakpointPlan, seed: UInt64) {
     (marks, isAutomatic) = (plan.marks.isEmpty ? [] : plan.marks[node], plan.hasFailpoints)
+    hasRareFunctions = isAutomatic && !plan.leanNodes.contains(node)
     (unresolved, randomness) = (marks, Randomness(seed: seed))
   }
 
@@ -90,7 +93,7 @@ final class Failpoints {
         unresolved.removeAll { $0 == mark }
       }
     }
-    for function in isAutomatic ? table.own : [] {
+    for function in hasRareFunctions ? table.own : [] {
       file.countdowns[function.offset] = countdown(at: function.offset)
     }
     return file

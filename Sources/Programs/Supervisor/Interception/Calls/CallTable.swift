@@ -68,6 +68,11 @@ final class CallTable: Sendable {
       })
   }
 
+  /// Whether a call is trapped in every run, and not only for the call log, which must not change the run.
+  func hasHandler(for row: SystemCall) -> Bool {
+    if case .trap = handling(of: row).action { true } else { false }
+  }
+
   func isPolling(_ row: SystemCall) -> Bool {
     if case .trap(.poll, _) = handling(of: row).action { true } else { false }
   }

@@ -10,6 +10,11 @@ extension TracedThread {
   /// How many more clock readings the process's vDSO answers without a trap; negative once a reading has trapped.
   var fastReadingsLeft: Int64 { process.clockAddress.flatMap { read($0) }?.readingsLeft ?? 0 }
 
+  /// Whether the process has read the clock through its vDSO since it was last given the time.
+  var hasReadClock: Bool {
+    process.clockAddress != nil && fastReadingsLeft != ProgramImage.fastReadings
+  }
+
   /// Whether each of the thread's readings of the clock must stop in the supervisor.
   func trapsEachReading(in kernel: SimulatedKernel) -> Bool {
     load.trapsEachReading || kernel.stalls?.tests?.watchesReadings == true

@@ -85,6 +85,7 @@ final class Tracer {
       return false
     }
     thread.apply(treatment)
+    pacer.awaitReturn(of: thread)
     return true
   }
 
@@ -198,8 +199,19 @@ final class Tracer {
     guard !kernel.stallsAtHook(thread) else { return false }
     thread.process.sleepsInRow = thread.isIn(.nanosleep) ? thread.process.sleepsInRow + 1 : 0
     kernel.log?.begin(row, of: thread)
+    // Other calls are trapped only for the log of calls.
+    if calls.hasHandler(for: row) { kernel.stalls?.tests?.countCall(of: thread) }
     let beginsTest: Bool = kernel.stalls?.tests?.noteCall(of: thread, in: kernel) == true
-    guard calls.isImmediate(row, in: context), !beginsTest else {
+    if beginsTest {
+      thread.load.noteNewTest()
+      watchdog.note(test: kernel.stalls?.tests?.label)
+    }
+    let isImmediate: Bool = calls.isImmediate(row, in: context) && !beginsTest
+    if calls.hasHandler(for: row) {
+      kernel.streams.step.calls += 1
+      pacer.chargeLoop(of: thread, isImmediate: isImmediate)
+    }
+    guard isImmediate else {
       // A warm cache skips `setup`, so its calls would make the count depend on the machine.
       if !kernel.isSetup { kernel.host?.capture?.timedCalls += 1 }
       pacer.charge(thread, for: row, isPolling: calls.isPolling(row))
@@ -216,11 +228,8 @@ final class Tracer {
 
   /// Whether a thread must stop before a system call because the program has reported a failpoint, a place in its code
   /// where the simulator may inject a fault.
-  ///
-  /// A call that is trapped only for the strace-like log does not count, since logging must not change the run.
   private func awaitsFaults(before row: SystemCall) -> Bool {
-    guard case .trap = calls.handling(of: row).action else { return false }
-    return !kernel.streams.step.failpoints.isEmpty
+    calls.hasHandler(for: row) && !kernel.streams.step.failpoints.isEmpty
   }
 
   /// Handles a thread's stop at a signal; returns whether its time slice continues.
@@ -229,8 +238,9 @@ final class Tracer {
   private func deliver(_ signal: Int32, to thread: TracedThread) -> Bool {
     switch signal {
     case PtraceEvent.callSignal:
+      let wasAwaited: Bool = thread.sequel != nil
       thread.finishCall()
-      thread.proceed()
+      return goOn(thread, after: wasAwaited ? pacer.measureLoop(of: thread) : .goesOn)
     case SIGSTOP where watchdog.verdict == .spins:
       thread.awaitsInterruption = false
       locateSpin(of: thread)

@@ -78,6 +78,8 @@ final class Watchdog: Sendable {
   private let idlePauses: Atomic<Int> = Atomic(0)
   private let sampledPauses: Atomic<Int> = Atomic(-1)
   private let stepping: Mutex<Stepping> = Mutex(Stepping())
+  /// The words for the test that the program's runner is at, for reports of a busy thread.
+  private let test: Mutex<String?> = Mutex(nil)
   private let blamed: Mutex<String?> = Mutex(nil)
   private let stretch: Mutex<Stretch> = Mutex(Stretch(number: 0))
   private let state: Mutex<(suspicion: Suspicion?, verdict: ProgramFailure?)> = Mutex((nil, nil))
@@ -147,6 +149,8 @@ final class Watchdog: Sendable {
     idlePauses.store(clock.pauses.idle, ordering: .relaxed)
   }
 
+  func note(test label: String?) { test.withLock { $0 = label } }
+
   /// Notes that no thread of the program runs, so that no limit applies until one is resumed.
   func pause() { beginTurn(of: 0, in: 0) }
 
@@ -177,7 +181,9 @@ final class Watchdog: Sendable {
     let isRestless: Bool = sampledPauses.exchange(pauses, ordering: .relaxed) == pauses
     let thread: pid_t = pid_t(truncatingIfNeeded: turn.load(ordering: .relaxed))
     guard thread != 0 else { return nil }
-    return BusyThread(description: "\(describe(thread)) on \(node)", isRestless: isRestless)
+    let place: String = "\(describe(thread)) on \(node)"
+    return BusyThread(
+      description: test.withLock { $0 }.map { "\($0) (\(place))" } ?? place, isRestless: isRestless)
   }
 
   private func describe(_ thread: pid_t) -> String {

@@ -17,16 +17,16 @@ struct ImportHooks {
   private var commands: Set<[UInt8]> = []
 
   /// Whether a source's path is that of a package which pip or the system has installed.
-  static func isOfPackage(_ path: String) -> Bool { path.utf8.contains("-packages/".utf8) }
+  static func isOfPackage(_ path: String) -> Bool { path.hasBytes(of: "-packages/") }
 
   static func isOfStandardLibrary(_ path: String) -> Bool {
     !isOfPackage(path)
-      && ["/lib/python3.", "/lib64/python3."].contains { path.utf8.contains($0.utf8) }
+      && ["/lib/python3.", "/lib64/python3."].contains(where: path.hasBytes)
   }
 
   /// Searches the source at a resolved path of the node, unless it is part of Python or pytest.
   mutating func search(fileAt path: String, in view: FileView) {
-    guard !Self.isOfStandardLibrary(path), !path.utf8.contains("/_pytest/".utf8),
+    guard !Self.isOfStandardLibrary(path), !path.hasBytes(of: "/_pytest/"),
       let file = view.reading(path), file.status.st_size <= BytecodeCalls.largestSource
     else { return }
     search(file.bytes(at: 0, count: file.status.st_size), isOfPackage: Self.isOfPackage(path))
@@ -59,6 +59,11 @@ struct ImportHooks {
     // Packages such as typeguard give their bytecode other names, and are imported by many suites that never use them.
     if compiles || rewritesSource, !(isOfPackage && has("cache_from_source")) { hasLoader = true }
   }
+}
+
+extension String {
+  /// Whether a text occurs in this one; the standard library's generic search takes microseconds for a path.
+  func hasBytes(of text: String) -> Bool { Array(utf8).hasBytes(of: text) }
 }
 
 extension [UInt8] {

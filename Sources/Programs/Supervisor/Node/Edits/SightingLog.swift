@@ -9,6 +9,11 @@ import Synchronization
 /// All of Orrery's worker processes append to one file, which `WorkspaceEdits` reads. The simulated programs cannot
 /// notice that.
 final class SightingLog {
+  private struct Lookup: Hashable {
+    let path: String
+    let (follows, isRead): (Bool, Bool)
+  }
+
   /// The observations of files that this process has already logged, by the log file's path, so that each is written
   /// once.
   private static let logged: Mutex<[String: Set<FileSighting>]> = Mutex([:])
@@ -16,12 +21,20 @@ final class SightingLog {
   private static let readingCalls: Set<String> = [
     "execve", "execveat", "link", "linkat", "rename", "renameat", "renameat2",
   ]
+  /// The system calls after which a path may lead to another file of the user's.
+  private static let renamingCalls: Set<String> = [
+    "symlink", "symlinkat", "link", "linkat", "rename", "renameat", "renameat2",
+  ]
 
   private let log: String
   /// The real folder that the node sees as `/scenario`.
   private let folder: String
   /// The paths, as the node sees them, of the user's files that have appeared in its directory listings.
   private var listed: Set<String> = []
+
+  /// The lookups that have been logged since the node last changed a name, or began a test.
+  private var repeated: Set<Lookup> = []
+  private var latest: Lookup?
 
   /// Creates the logger of the user's files that one node uses; nil unless Orrery is watching those files for edits.
   init?(scenarioFolder: String) {
@@ -34,8 +47,18 @@ final class SightingLog {
     // The paths of a listing's entries are Orrery's own, and not the program's.
     guard !text.isEmpty, call.name != "getdents64" else { return }
     let path: String = call.kernel.view.whole(text, in: descriptor, for: call.thread)
-    note(path, follows: follows, isRead: Self.isReading(call), in: call)
+    let lookup: Lookup = Lookup(path: path, follows: follows, isRead: Self.isReading(call))
+    if Self.renamingCalls.contains(call.name) {
+      forgetLookups()
+    } else if !repeated.insert(lookup).inserted, !path.isPath(within: "/proc") {
+      return
+    }
+    latest = lookup
+    note(path, follows: follows, isRead: lookup.isRead, in: call)
   }
+
+  /// Has the next lookup of each path examined again, although an interpreter repeats most of them many times.
+  func forgetLookups() { repeated.removeAll() }
 
   /// Remembers the entries that a listing of a folder, given by its resolved path, has shown to the node.
   func noteListing(_ entries: [DirectoryFile.Entry], of path: String, on host: Host) {
@@ -91,11 +114,14 @@ final class SightingLog {
 
   private func add(_ path: String, isRead: Bool, on host: Host) {
     guard let real = realPath(of: path, on: host),
-      !BytecodeCalls.leftovers.contains(where: { path.utf8.contains($0.utf8) })
+      !BytecodeCalls.leftovers.contains(where: path.hasBytes)
     else { return }
+    if isRead { host.stalls.tests?.note(file: real) }
     let status: stat? = FileTree.status(of: real)
     // A file that has gone since the listing, such as an editor's swap file, was not asked for by name.
     guard status != nil || !listed.contains(path) else { return }
+    // The user may create a missing file before the node's next lookup.
+    if status == nil, let latest { repeated.remove(latest) }
     let kind: mode_t = (status?.st_mode ?? 0) & S_IFMT
     let hasContents: Bool = isRead && (kind == S_IFREG || kind == S_IFLNK)
     let sighting: FileSighting = FileSighting(

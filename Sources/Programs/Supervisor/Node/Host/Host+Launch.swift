@@ -19,7 +19,7 @@ extension Host {
       [Self.keyLogVariable + NodePaths.keyLog] + (trust == nil ? [] : NodeTrust.variables) + own
       + zoneVariables
     launch.server = ((command.isOrrerysOwn ? [] : usual) + command.environment, command.replies)
-    launch.server?.environment += command.hookVariables(in: plan)
+    launch.server?.environment += command.hookVariables(in: plan, on: nodeIndex)
     launch.path = container?.path(
       ofProgram: words[0], given: own + command.environment, copyingFrom: plan.folder)
     launch.isProcessOne = container != nil && !layout.settings.hasInit

@@ -196,7 +196,7 @@ final class Host: ServerHost {
     guard let seed else { return }
     let draw: Draw = Randomness(seed: seed).draw(.future, UInt64(nodeIndex))
     failpoints.drawAnew(from: draw.purpose(1).bits)
-    stalls.drawAnew(from: seed, by: plan)
+    stalls.drawAnew(from: seed, by: plan, in: program?.kernel)
     program?.kernel.randomness.drawAnew(from: draw.purpose(2).bits)
   }
 

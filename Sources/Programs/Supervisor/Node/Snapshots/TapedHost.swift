@@ -35,6 +35,7 @@ package struct TapedHost {
   package var survey: ProgramSurvey { call { $0.survey } }
   package var places: [ThreadPlace] { call { $0.places } }
   package var processes: [ProcessSummary] { call { $0.processes } }
+  package var testUses: [TestUse] { call { $0.testUses } }
 
   package func install(_ files: [(source: String, name: String)]) -> Bool {
     call(files.map { [$0, $1] }) { $0.install(files) }

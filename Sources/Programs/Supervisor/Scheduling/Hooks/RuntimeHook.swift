@@ -125,8 +125,10 @@ struct RuntimeHook {
 
 extension ServerCommand {
   /// The environment entries that turn preemption hooks off for a command that is not under test, and for its children.
-  func hookVariables(in plan: HostPlan) -> [String] {
-    plan.breakpoints.preempts && (replies || isSetup || isOrrerysOwn) ? [RuntimeHook.refusal] : []
+  func hookVariables(in plan: HostPlan, on node: Int) -> [String] {
+    let isSpared: Bool =
+      replies || isSetup || isOrrerysOwn || plan.breakpoints.leanNodes.contains(node)
+    return plan.breakpoints.preempts && isSpared ? [RuntimeHook.refusal] : []
   }
 }
 #endif

@@ -67,11 +67,12 @@ final class NodeStalls {
 
   /// Redoes the random choices of how to delay threads from a run's own seed, when the run resumes from a boot that
   /// several seeds share.
-  func drawAnew(from seed: UInt64, by plan: HostPlan) {
+  func drawAnew(from seed: UInt64, by plan: HostPlan, in kernel: SimulatedKernel?) {
     draw = Self.draw(of: node, from: seed)
     policy = StallPolicy(by: draw.purpose(1))
     search.drawAnew(by: draw.purpose(2))
-    chooseLoad(by: plan, seed: seed)
+    guard let tests, let kernel else { return chooseLoad(by: plan, seed: seed) }
+    tests.drawAnew(by: draw.purpose(3), in: kernel)
   }
 
   /// Returns how long to delay a thread or goroutine (`actor`) that has reached a lock, call or memory access (`site`),

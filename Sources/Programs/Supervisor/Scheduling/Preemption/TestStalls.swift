@@ -30,16 +30,20 @@ final class TestStalls {
 
   let conditions: MachineConditions
   var window: TestWindow
+  /// The words for the test that the runner is at; nil until it has reported one.
+  private(set) var label: String?
   /// How many tests have had the wall clock pass a full second.
   var ticks: UInt64 = 0
+  /// What each test has done; the last entry is that of the present one.
+  var uses: [TestUse] = [TestUse(name: nil)]
   unowned let stalls: NodeStalls
-  private let draw: Draw
+  private var draw: Draw
   private var boundaries: TestBoundaries = TestBoundaries()
   /// The tests that have begun and not ended, each with its runner.
   private var running: [(name: String, runner: TracedProcess)] = []
   private var paused: Set<String> = []
   /// The thread that has last reported the beginning or the end of a test.
-  private weak var runner: TracedThread?
+  private(set) weak var runner: TracedThread?
   /// How many windows each name has had.
   private var occurrences: [String: UInt64] = [:]
 
@@ -52,6 +56,14 @@ final class TestStalls {
 
   /// Whether a test has begun whose end its runner has not reported.
   private var isInTest: Bool { running.contains { !$0.runner.hasEnded } }
+
+  /// Draws the stalls from a run's own seed, when its first test has just begun after a shared start.
+  func drawAnew(by draw: Draw, in kernel: SimulatedKernel) {
+    (self.draw, occurrences) = (draw, [:])
+    guard let name = window.test else { return }
+    beginWindow(keyedBy: name, of: name, in: kernel)
+    if let runner { renewSearch(of: runner.process) }
+  }
 
   /// Notes that a process has executed a program, which may be a test or a runner.
   func noteProgram(named name: String, in kernel: SimulatedKernel) {
@@ -107,6 +119,7 @@ final class TestStalls {
       running.removeAll { $0.name == name }
       guard !isAnnounced, window.test == nil else { return }
       if window.hasMetStall { kernel.streams.step.stalledTests.append(name) }
+      label = "the test after \(name)"
       beginWindow(keyedBy: name, in: kernel)
       renewSearch(of: thread.process)
     }
@@ -121,6 +134,10 @@ final class TestStalls {
       ?? false
     let isAlone: Bool = running.isEmpty && !isSubtest
     if !isSubtest { running.append((name, thread.process)) }
+    if conditions.sharesStart, uses.count == 1 { kernel.streams.step.hasBegunTests = true }
+    beginUse(of: name, by: thread)
+    kernel.host?.sightings?.forgetLookups()
+    label = name
     beginWindow(keyedBy: name, of: name, in: kernel)
     if !isSubtest { renewSearch(of: thread.process) }
     if isAlone { prepareTick(of: thread, in: kernel) }
@@ -176,6 +193,7 @@ final class TestStalls {
   /// Notes that a thread was created or has called `exec`; returns how long it waits for its parent, if it is starved.
   func headStart(of thread: TracedThread, by draw: Draw) -> Nanoseconds? {
     window.births += 1
+    noteDependenceOnSchedule()
     guard canStarve(thread), window.load.picks(.birth, by: draw.purpose(1)) else { return nil }
     window.starved[thread.number] = Self.starvedTurns
     return Slowness.headStart

@@ -32,17 +32,19 @@ struct ComputeProbe {
   var isComputing: Bool { instructions >= Self.leastInstructions }
   var isHeavy: Bool { instructions >= Self.heavyInstructions }
 
-  mutating func note(readings count: Int64) {
+  /// Counts some readings, which are the latest of so many in a row that are charged.
+  mutating func note(readings count: Int64, inRow streak: Int64) {
     readings += count
-    if readings > due { (turnsLeft, due) = (Self.turns, Self.backoff * readings + Self.leastGap) }
+    // Measuring a heavy thread takes seconds, which the many short streaks of a JIT compiler are not worth.
+    guard readings > due, !isComputing || streak >= Self.leastGap else { return }
+    (turnsLeft, due) = (Self.turns, Self.backoff * readings + Self.leastGap)
   }
 
   /// Single-steps a thread to its next system call, and returns the number of instructions, up to a limit.
   ///
   /// The limit is higher for a thread that is known to compute.
   func run(_ stepper: Stepper) -> Int {
-    let limit: Int = isComputing ? Self.heavyInstructions : Self.leastInstructions
-    return (0..<limit).first { _ in !stepper.step() } ?? limit
+    stepper.stepToCall(atMost: isComputing ? Self.heavyInstructions : Self.leastInstructions)
   }
 
   mutating func noteTurn(of count: Int) {

@@ -30,8 +30,42 @@ struct Pacer {
       || ["send", "recv"].contains(where: CallTable.row(of: number).name.hasPrefix)
   }
 
+  /// The results with which Linux has yet to restart a call, from `ERESTART_RESTARTBLOCK` to `ERESTARTSYS`.
+  private static let restartResults: ClosedRange<Int> = -516 ... -512
+
   let kernel: SimulatedKernel
   let preemptor: Preemptor
+
+  /// Charges a thread for the computing before a call, if that is an iteration of a `WorkLoop`.
+  ///
+  /// A call that `isImmediate` lets no other thread run, so its cost goes straight onto the clock.
+  func chargeLoop(of thread: TracedThread, isImmediate: Bool) {
+    guard !kernel.clock.isStopped, !thread.process.traits.isTool else { return }
+    let cost: Nanoseconds = thread.load.loop.noteCall(in: thread.registers) {
+      kernel.table.mayAct(besides: thread) || thread.hasReadClock
+    }
+    if isImmediate { kernel.clock.spend(cost) } else { thread.load.owe(cost) }
+  }
+
+  /// Has a thread stop again when its call returns, if its `WorkLoop` is being measured.
+  func awaitReturn(of thread: TracedThread) {
+    guard thread.load.loop.isMeasuring, thread.sequel == nil, thread.restart == nil,
+      !thread.hasCalledExec
+    else { return }
+    thread.sequel = TracedThread.Sequel(original: nil) { $0 }
+  }
+
+  /// Single-steps a thread whose call has just returned, if its `WorkLoop` is being measured.
+  func measureLoop(of thread: TracedThread) -> Preemptor.Outcome {
+    let result: Int = thread.registers.result
+    guard thread.load.loop.isMeasuring, result != -Int(EINTR), !Self.restartResults.contains(result)
+    else { return .goesOn }
+    return preemptor.stepping(thread, isAfterCall: true) { stepper in
+      let steps: Int = stepper.stepToCall(atMost: thread.load.loop.stepsWanted)
+      thread.load.loop.note(steps: steps)
+      return .goesOn
+    }
+  }
 
   /// Adds the virtual-time cost of a system call to its thread's debt, and delays the thread before that call if the
   /// debt is large enough.

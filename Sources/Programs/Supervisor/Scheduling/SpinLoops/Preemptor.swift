@@ -25,6 +25,8 @@ struct Preemptor {
     fileprivate var stops: Int = 0
     /// The suspected spin loop in which the thread was last found during this time slice, and how often in a row.
     fileprivate var sightings: (last: SpinSearch.Sighting, count: Int)?
+    /// How many searches in a row have found the thread in no spin loop.
+    fileprivate var vainSearches: Int = 0
 
     mutating func noteWait() { (deadline, spent) = (nil, .zero) }
   }
@@ -67,6 +69,12 @@ struct Preemptor {
   ///
   /// The upper bound limits the search's real time.
   private static let lapLimits: ClosedRange<Int> = 128...20_000
+  /// How much longer a thread must compute without a call before it is searched, for each search that was in vain.
+  ///
+  /// A compiler or a class loader computes for a few milliseconds thousands of times, and a spin loop never ends.
+  private static let patiencePerSearch: RawDuration = 4_000_000
+  /// The bound of that time, which is about what each spin loop of such a thread then wastes.
+  private static let mostPatience: RawDuration = 100_000_000
 
   let kernel: SimulatedKernel
   let reaper: Reaper
@@ -87,7 +95,8 @@ struct Preemptor {
   func beginTurn(of thread: TracedThread) -> Outcome {
     let state: ThreadState = thread.preemption
     thread.preemption = ThreadState(
-      spent: state.spent, slicedUntil: state.slicedUntil, start: kernel.clock.now)
+      spent: state.spent, slicedUntil: state.slicedUntil, start: kernel.clock.now,
+      vainSearches: state.vainSearches)
     guard let (loop, lapIndex) = state.spin, starvesOthers(thread) else { return .goesOn }
     return stepping(thread) { stepper in
       stepper.follow(loop, from: lapIndex, steps: loop.lap.count)
@@ -103,12 +112,17 @@ struct Preemptor {
       thread.preemption.slicedUntil = kernel.clock.now + Self.probation
       return preempt(thread, for: Self.slices.upperBound, saying: "wherever it computed")
     }
+    let patience: RawDuration = Self.patiencePerSearch * RawDuration(thread.preemption.vainSearches)
+    guard time >= min(patience, Self.mostPatience) else { return .goesOn }
     // Where single steps are slow, a search still costs at most half of what the thread has computed.
     let steps: Int = Int(time / max(Self.computingPerStep, 2 * watchdog.stepCost))
     let longestLap: Int = min(max(steps, Self.lapLimits.lowerBound), Self.lapLimits.upperBound)
     return stepping(thread) { stepper in
       let earlier = thread.preemption.sightings.take()
-      guard let sighting = SpinSearch.run(stepper, longestLap: longestLap) else { return .goesOn }
+      guard let sighting = SpinSearch.run(stepper, longestLap: longestLap) else {
+        thread.preemption.vainSearches += 1
+        return .goesOn
+      }
       let isSame: Bool =
         earlier?.last.loop.lap == sighting.loop.lap
         && earlier?.last.steadyRegisters == sighting.steadyRegisters
@@ -135,9 +149,12 @@ struct Preemptor {
   }
 
   /// Lets `work` single-step a thread, without counting that against the program's limits on processor time.
-  func stepping(_ thread: TracedThread, work: (Stepper) -> Outcome) -> Outcome {
+  func stepping(_ thread: TracedThread, isAfterCall: Bool = false, work: (Stepper) -> Outcome)
+    -> Outcome
+  {
     var outcome: Outcome = .goesOn
-    let unexpected: Reaper.Report? = Stepper.stepping(thread, by: reaper) { stepper in
+    let unexpected: Reaper.Report? = Stepper.stepping(thread, by: reaper, isAfterCall: isAfterCall)
+    { stepper in
       watchdog.excusing(stepper) { outcome = work(stepper) }
     }
     return unexpected.map(Outcome.reports) ?? outcome
@@ -154,6 +171,7 @@ struct Preemptor {
       return .goesOn
     }
     stepper.thread.preemption.spin = (loop, target)
+    stepper.thread.preemption.vainSearches = 0
     let words: String = loop.isCounting ? "in a spin that counts" : "in a spin"
     return preempt(stepper.thread, for: nextSlice(of: stepper.thread), saying: words)
   }

@@ -24,13 +24,16 @@ final class Stepper {
 
   /// Lets `work` single-step a thread; returns the stop or death that came in place of a step's end, if any did.
   ///
-  /// `work` is skipped for a thread that is returning from a system call. SIGTRAP is unblocked meanwhile: each step
-  /// raises it, and Linux would reset its handler if it were blocked.
-  static func stepping(_ thread: TracedThread, by reaper: Reaper, work: (Stepper) -> Void)
+  /// `work` is skipped for a thread that is returning from a system call, unless the caller knows that call to be over
+  /// for good (`isAfterCall`). SIGTRAP is unblocked meanwhile: each step raises it, and Linux would reset its handler if
+  /// it were blocked.
+  static func stepping(
+    _ thread: TracedThread, by reaper: Reaper, isAfterCall: Bool = false, work: (Stepper) -> Void
+  )
     -> Reaper.Report?
   {
     thread.transferRegisters(.getRegisters)
-    guard thread.registers.call < 0 else { return nil }
+    guard thread.registers.call < 0 || isAfterCall else { return nil }
     let (stepper, mask) = (Stepper(thread, reaper: reaper), thread.signalMask)
     thread.signalMask = mask & ~(1 << (SIGTRAP - 1))
     work(stepper)
@@ -63,9 +66,7 @@ final class Stepper {
     steps += 1
     thread.process.debugger?.beginStep(of: thread)
     defer { thread.process.debugger?.endStep(of: thread, isDone: unexpected == nil) }
-    thread.trace(.step)
-    // The death of a first thread is reported only after those of the others.
-    guard let report = reaper.nextReport() else { return false }
+    guard let report = reportOfStep() else { return false }
     guard report.thread == thread.identifier, report.isStop, report.signal == SIGTRAP else {
       unexpected = report
       return false
@@ -73,6 +74,21 @@ final class Stepper {
     thread.transferRegisters(.getRegisters)
     return true
   }
+
+  /// Asks the kernel for one step; a pending interruption is dropped, since real time decides whether there is one.
+  private func reportOfStep() -> Reaper.Report? {
+    thread.trace(.step)
+    // The death of a first thread is reported only after those of the others.
+    let report: Reaper.Report? = reaper.nextReport()
+    guard thread.awaitsInterruption, let report, report.thread == thread.identifier, report.isStop,
+      report.signal == SIGSTOP
+    else { return report }
+    thread.awaitsInterruption = false
+    return reportOfStep()
+  }
+
+  /// Single-steps the thread up to its next system call, but at most `limit` times; returns the number of steps.
+  func stepToCall(atMost limit: Int) -> Int { (0..<limit).first { _ in !step() } ?? limit }
 
   /// Executes the next instruction, and if that is an arm64 load-exclusive, all instructions through its store.
   func stepAtomically() {

@@ -36,9 +36,9 @@ extension CauseSearch {
 
   /// Looks in the usual order for the test that sets up what the failed one needs.
   private mutating func causeOfFailureAlone(_ test: TestName) -> FailureCause {
-    attempt { $0.choice.varied.removeAll { $0 == .order } }
+    attempt { $0.choice.varied.removeAll(where: \.changesEarlierTests) }
     var usual: Trial = trial
-    usual.choice.varied.removeAll { $0 == .order }
+    usual.choice.varied.removeAll(where: \.changesEarlierTests)
     usual.choice.tests = lab.draws.variations.choice.tests
     let earlier: [TestName] = Self.units(in: lab.reruns[usual]?.tests ?? []).prefix { $0 != test }
     let passes = { [self] (others: [TestName]) -> Bool in
@@ -60,7 +60,7 @@ extension CauseSearch {
   private func described(_ text: String, dependingOn others: [TestName], natively tests: [TestName])
     -> FailureCause
   {
-    let further: [Variation] = trial.choice.varied.filter { $0 != .order }
+    let further: [Variation] = trial.choice.varied.filter { !$0.changesEarlierTests }
     let clauses: [String] = [text] + Self.clauses(of: lab.machine(of: trial), among: further)
     var cause: FailureCause = described(
       clauses.joined(separator: ", and "), as: ([.order] + further).map(\.rawValue))
@@ -78,4 +78,9 @@ extension CauseSearch {
   private static func list(_ tests: [TestName]) -> String {
     Sentence.list(TextLayout.first(mostNamed, of: tests.map(\.name)))
   }
+}
+
+extension Variation {
+  /// Whether it changes which tests run before another.
+  var changesEarlierTests: Bool { self == .order || self == .focus }
 }

@@ -42,8 +42,9 @@ extension CauseSearch {
     }
     // Whatever runs earlier takes other numbers from a generator, and any other cause needs its schedule.
     let incidental: [Variation] =
-      (stalls.isEmpty ? [.schedule, .addresses] : Variation.randomSources + [.speed])
-      + (needsChance ? [.order, .speed] : []) + (isSeededFromClock ? [.date, .timeOfDay] : [])
+      (stalls.isEmpty ? [.schedule, .addresses] : Variation.randomSources + [.speed, .focus])
+      + (needsChance ? [.order, .speed, .focus] : [])
+      + (isSeededFromClock ? [.date, .timeOfDay] : [])
     let essential: [Variation] = varied.filter { !incidental.contains($0) }
     let named: [Variation] = essential.isEmpty && stalls.isEmpty ? varied : essential
     let held: Nanoseconds = StallLengths.heldTime(by: stalls)
@@ -91,7 +92,9 @@ extension CauseSearch {
       stalls.map { FixedStall(key: $0.key, length: Nanoseconds($0.length)) }
     }
     var signatures: [String]? = nil
+    // The options would change the survey, and with it a focused run.
     if let fixed, fixed.count <= Self.mostListed, choice.tests.count <= Self.mostListed,
+      !choice.varied.contains(.focus),
       choice.allowsOverload || fixed.isEmpty
     {
       cause.replayOptions =

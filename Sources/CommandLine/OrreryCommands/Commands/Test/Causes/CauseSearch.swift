@@ -24,7 +24,7 @@ struct CauseSearch {
   /// The variations in the order in which they are left out; of two that are each enough, the later one stays.
   static let suspects: [Variation] = [
     .speed, .fileTimes, .shortTransfers, .ports, .processors, .packages, .timeOfDay, .timeZone,
-    .date, .listings, .order,
+    .date, .listings, .order, .focus,
     .schedule, .addresses, .randomBytes, .hashSeeds,
   ]
 
@@ -85,7 +85,8 @@ struct CauseSearch {
     }
     let isUsual: Bool = trial.choice.varied.isEmpty && trial.choice.stalls?.isEmpty == true
     if isUsual { return causeOnUsualMachine() }
-    if trial.choice.stalls?.isEmpty == true, trial.choice.varied.contains(.order), !needsChance,
+    if trial.choice.stalls?.isEmpty == true,
+      trial.choice.varied.contains(where: \.changesEarlierTests), !needsChance,
       let cause = causeInOrder()
     {
       return cause
@@ -97,6 +98,7 @@ struct CauseSearch {
   private mutating func conclude() -> FailureCause {
     let isFinished: Bool = !lab.reruns.isExhausted
     selectTest()
+    attempt { $0.choice.varied.removeAll { $0 == .focus } }
     // A replay has the seed's own budget.
     attempt { $0.choice.allowsOverload = true }
     guard
@@ -150,7 +152,9 @@ struct CauseSearch {
   }
 
   mutating func selectTest() {
-    guard let test, trial.choice.tests.isEmpty, canSelect else { return }
+    guard let test, trial.choice.tests == lab.draws.variations.choice.tests, canSelect else {
+      return
+    }
     attempt { $0.choice.tests = [test.selector] }
   }
 

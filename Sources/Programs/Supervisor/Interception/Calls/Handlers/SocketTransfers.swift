@@ -195,7 +195,7 @@ struct SocketTransfers: ServerCallHandler {
       }
       file.stack.attempts.note(writing: bytes, to: connection, at: file.stack.now)
       connection.write(bytes, wantsMore: hasMore)
-      if !bytes.isEmpty { thread.load.noteSend() }
+      if !bytes.isEmpty { thread.load.noteSend(isLocal: connection.isLocal) }
       if flags & MSG_OOB != 0, !bytes.isEmpty { connection.markUrgent() }
       done += bytes.count
       if connection.isLocal, !bytes.isEmpty { kernel.scheduler.noteChange() }
@@ -233,7 +233,9 @@ struct SocketTransfers: ServerCallHandler {
     if error == 0, file.socket.isShut.writing { error = EPIPE }
     if error == 0 { error = file.stack.send(bytes, from: file.socket, to: recipient, with: header) }
     kernel.scheduler.noteChange()
-    if error == 0, recipient.port != Self.namePort { thread.load.noteSend() }
+    if error == 0, recipient.port != Self.namePort {
+      thread.load.noteSend(isLocal: file.stack.isOwn(recipient))
+    }
     return error == 0 ? .answer(bytes.count) : .failure(error)
   }
 

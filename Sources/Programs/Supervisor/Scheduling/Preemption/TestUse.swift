@@ -1,0 +1,28 @@
+/// What one test has done from its beginning to that of the next, by which a campaign chooses the tests of later runs.
+package struct TestUse: Sendable {
+  /// The name that its runner has announced; nil for the stretch before the first test.
+  package let name: String?
+  /// The number of system calls that the supervisor has trapped, which measures the cost alike on every machine.
+  package internal(set) var calls: Int = 0
+  /// Whether the schedule or a stall can affect the test: it has had rival threads, timers, sockets or random bytes.
+  package internal(set) var dependsOnSchedule: Bool = false
+  /// The real paths of the user's files that it has read; empty unless edits are being watched for.
+  package internal(set) var files: Set<String> = []
+}
+
+/// Receives what the tests of a run have done.
+package final class TestUseLog: @unchecked Sendable {
+  package var uses: [TestUse] = []
+
+  package init() {}
+}
+
+extension ServerHost {
+  /// What the node's tests have done, in their order; empty unless the scenario has variations.
+  package var testUses: [TestUse] {
+    #if os(Linux)
+    if let host = self as? Host { return host.stalls.tests?.uses ?? [] }
+    #endif
+    return []
+  }
+}
