@@ -12,7 +12,7 @@ jobs:
       matrix:
         parts:
           - audits debug checkers readers postgres inputs schema slurm job-files site museum pages
-          - python examples instructions toy-family kept-build api macos dependent docc released
+          - python examples instructions stops toy-family kept-build api macos dependent docc released
           - runtimes builds linux ext4 lmdb compose servers programs services traffic
           - suites
           - counterparts etcd-bugs capsules stories records zoo sweep
