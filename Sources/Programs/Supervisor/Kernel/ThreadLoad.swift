@@ -142,7 +142,7 @@ struct ThreadLoad {
     if !isLocal { callsSinceSend = 0 }
   }
 
-  /// Forgets how busy a runner has been, since a suite of short tests is no loop, and each test should meet the same time.
+  /// Forgets how busy a runner has been: a suite of short tests is no loop, and each test should meet the same time.
   mutating func noteNewTest() {
     (calls, callsSinceSend, callsSinceData, polls, readings, steady) = (0, 0, 0, 0, 0, (0, 0))
     loop.end()

@@ -25,8 +25,8 @@ final class Stepper {
   /// Lets `work` single-step a thread; returns the stop or death that came in place of a step's end, if any did.
   ///
   /// `work` is skipped for a thread that is returning from a system call, unless the caller knows that call to be over
-  /// for good (`isAfterCall`). SIGTRAP is unblocked meanwhile: each step raises it, and Linux would reset its handler if
-  /// it were blocked.
+  /// for good (`isAfterCall`). SIGTRAP is unblocked meanwhile: each step raises it, and Linux would reset its handler
+  /// if it were blocked.
   static func stepping(
     _ thread: TracedThread, by reaper: Reaper, isAfterCall: Bool = false, work: (Stepper) -> Void
   )

@@ -36,7 +36,7 @@ struct WorkLoop {
   private static let (measuredLaps, mostSteps): (Int, Int) = (3, heavyInstructions * 5 / 4)
   /// How much more virtual time each heavy iteration costs than the last, so that 2,000 of them take two seconds.
   private static let growth: Nanoseconds = .microseconds(1)
-  /// The most virtual time that one iteration costs, which is 40 times that of the lightest heavy one on a real machine.
+  /// The most virtual time that one iteration costs: 40 times that of the lightest heavy one on a real machine.
   private static let highestCost: Nanoseconds = .milliseconds(2)
 
   private var places: [Place] = []

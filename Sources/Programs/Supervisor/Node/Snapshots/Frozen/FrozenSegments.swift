@@ -4,8 +4,8 @@ import OrreryPlatform
 
 /// A snapshot's copy of the System V shared memory segments of a node, which each branch makes anew.
 ///
-/// A removal cannot be undone, and `shm_nattch` counts every process. So the frozen processes detach their segments, and
-/// a branch replaces whatever the IPC namespace holds with copies, which only its own processes attach.
+/// A removal cannot be undone, and `shm_nattch` counts every process. So the frozen processes detach their segments,
+/// and a branch replaces whatever the IPC namespace holds with copies, which only its own processes attach.
 final class FrozenSegments {
   private struct Segment {
     /// The ID by which the program knows the segment.
