@@ -124,7 +124,8 @@ def names_of_any_bytes():
 def write_from_a_bad_address():
     def work(_, file):
         number = os.open(file, os.O_RDWR)
-        return [call("write", number, 8, 1 << 20), os.fstat(number).st_size, os.fstat(number).st_blocks]
+        # Whether the file keeps the blocks of the failed write depends on the release of Linux.
+        return [call("write", number, 8, 1 << 20), os.fstat(number).st_size]
 
     return on_disk_and_off(work)
 

@@ -19,7 +19,7 @@ struct SpellingTests {
 
   @Test func `the time limit of every verb is --for`() {
     // These limit a part of a campaign, and not the command.
-    let others = ["run-timeout", "until-quiet", "shrink"]
+    let others = ["run-timeout", "until-quiet", "shrink", "tolerance"]
     for verb in Self.verbs {
       for option in verb.options {
         guard case .duration = option.kind else { continue }

@@ -41,7 +41,7 @@ def alone(lab, script, code, **more):
 def test_each_test_gets_its_answer_and_no_secret_is_written(lab):
     lab.write("test_suite.py", SUITE)
     variables = {"PATH": PATH, "API_TOKEN": "hunter2hunter", "PAYMENTS": "sk_live_51abcdef0123456789"}
-    text = lab.orrery("test -q --seed 5 --runs 6 --junit j.xml -- python3 -S -m unittest", 1, **variables)
+    text = lab.orrery("test -q --seed 50 --runs 6 --junit j.xml -- python3 -S -m unittest", 1, **variables)
     assert text.startswith("1 flaky, 1 always fails, 1 always passes (6 runs")
     assert re.search(r"fails test_fails \S+ failed in all 6 runs", text) and "passes test_passes" in text
     repeat = re.search(r"flaky test_sleeps \S+ failed in [12] of 6 runs .*? orrery (test .*? -m unittest)", text)[1]

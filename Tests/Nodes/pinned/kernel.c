@@ -36,8 +36,8 @@ void system_v(void) {
   SEE(semctl, set, 0, IPC_RMID), SEE(msgrcv, queue, out, 8, 0, IPC_NOWAIT);
   LATER(msgsnd, queue, WORDS(7, 99), 8, 0), GET(24, msgrcv, queue, out, 8, 7, 0), join_all();
   LATER(msgctl, queue, IPC_RMID, 0), SEE(msgrcv, queue, out, 8, 0, 0), join_all();
-  long segment = CALL(shmget, IPC_PRIVATE, 56, 0600);
-  CALL(shmdt, CALL(shmat, segment, 0, 0)), CALL(shmctl, segment, IPC_RMID, 0);
+  long segment = CALL(shmget, IPC_PRIVATE, 56, 0600), attached = CALL(shmat, segment, 0, 0);
+  CALL(shmdt, attached), CALL(shmctl, segment, IPC_RMID, 0);
 }
 
 void proc(void) {

@@ -67,11 +67,7 @@ struct ServerOptions: Sendable {
     control = ControlOptions(of: scenario)
     end = LocalTime(nanoseconds: (chaos + scenario.world.quiet).count)
     plan.names = (0..<cluster.nodeCount).map { NodeNaming.numbered.name(of: NodeID($0)) }
-    for role in scenario.system.roles
-    where !role.name.isIdentifier(besides: "-") || (plan.names + ["all"]).contains(role.name) {
-      throw role.value.failure(
-        "\"\(role.name)\" cannot name a role", hint: "use letters, digits and dashes, as in etcd")
-    }
+    try Self.checkRoleNames(of: scenario, beside: plan.names)
     let roles: [String] = scenario.system.roles.map(\.name)
     plan.services = roles.map {
       HostPlan.Service(name: $0, nodes: scenario.cluster.nodes(of: $0).map(\.denseIndex))
@@ -102,6 +98,16 @@ struct ServerOptions: Sendable {
     try planSharing(at: options)
     try readVariables(at: options)
     survey = SuiteSurvey(of: scenario, under: self)
+  }
+
+  private static func checkRoleNames(of scenario: Scenario, beside nodes: [String])
+    throws(ScenarioError)
+  {
+    for role in scenario.system.roles
+    where !role.name.isIdentifier(besides: "-") || (nodes + ["all"]).contains(role.name) {
+      throw role.value.failure(
+        "\"\(role.name)\" cannot name a role", hint: "use letters, digits and dashes, as in etcd")
+    }
   }
 
   private mutating func planNodes() {

@@ -96,11 +96,7 @@ package struct VariedMachine: Sendable {
   /// Gives a variation the value whose turn it is, and returns the clause for that; nil if it has to stay as it is.
   private mutating func set(_ variation: Variation, turn: UInt64, by draw: Draw) -> String? {
     switch variation {
-    case .order:
-      let isReversed: Bool = turn % Self.reversedOneIn == 0
-      suite.order =
-        isReversed ? .reversed : .hashed(seed: UInt32(1 + draw.below(Self.mostShuffleSeeds)))
-      return "the tests run in another order"
+    case .order: return setOrder(turn: turn, by: draw)
     case .packages:
       suite.runsPackagesAtOnce = true
       return "the packages run at the same time"
@@ -136,6 +132,13 @@ package struct VariedMachine: Sendable {
     case .schedule: return "the order in which threads and processes run"
     case .focus: return nil
     }
+  }
+
+  private mutating func setOrder(turn: UInt64, by draw: Draw) -> String {
+    let isReversed: Bool = turn % Self.reversedOneIn == 0
+    suite.order =
+      isReversed ? .reversed : .hashed(seed: UInt32(1 + draw.below(Self.mostShuffleSeeds)))
+    return "the tests run in another order"
   }
 
   private var latestStart: CalendarTime? {

@@ -41,10 +41,16 @@ struct RecordedCampaign {
     for (number, text) in zip((start + 1)..., lines[start...]) {
       if let signature = try take(text, line: number) { signatures.append((signature, number)) }
     }
-    let found = record?.standing.result.groups.map(\.example.signature) ?? []
+    let found: [String] = knownSignatures
     if isOver, let stray = signatures.first(where: { !found.contains($0.signature) }) {
       throw mixture(line: stray.line)
     }
+  }
+
+  /// The signatures of the last record, with those that have turned out to need longer stalls than are tolerated.
+  private var knownSignatures: [String] {
+    guard let result = record?.standing.result else { return [] }
+    return (result.groups + result.loadSensitiveGroups).map(\.example.signature)
   }
 
   static func isHeader(_ line: String) -> Bool { line.contains(#""kind":"header""#) }
@@ -95,7 +101,7 @@ struct RecordedCampaign {
   ///
   /// The same campaign made again, say after a fix, supersedes its earlier results.
   func requireNoHiddenFinding() throws(CommandFailure) {
-    let found = record?.standing.result.groups.map(\.example.signature) ?? []
+    let found: [String] = knownSignatures
     var isSuperseded = false
     for (number, text) in zip(1..., earlier) {
       if Self.isHeader(text), let other = StableJSON.read(text, as: CampaignHeader.self) {

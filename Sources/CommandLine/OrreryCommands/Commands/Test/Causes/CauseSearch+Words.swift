@@ -47,7 +47,9 @@ extension CauseSearch {
       + (isSeededFromClock ? [.date, .timeOfDay] : [])
     let essential: [Variation] = varied.filter { !incidental.contains($0) }
     let named: [Variation] = essential.isEmpty && stalls.isEmpty ? varied : essential
-    let held: Nanoseconds = StallLengths.heldTime(by: stalls)
+    var held: Nanoseconds = StallLengths.heldTime(by: stalls)
+    // If the clock must be near a full second, a short stall only carries it across.
+    if hasFewestStalls, held <= lab.tolerance, stalls.contains(where: \.isTick) { held = .zero }
     let clauses: [String] =
       (stalls.isEmpty ? [] : [Self.words(for: stalls, lasting: held)])
       + Self.clauses(of: lab.machine(of: trial), among: named)

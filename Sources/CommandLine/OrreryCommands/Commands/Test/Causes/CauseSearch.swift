@@ -97,6 +97,10 @@ struct CauseSearch {
   /// Makes the run quick to replay, and says what the search has shown.
   private mutating func conclude() -> FailureCause {
     let isFinished: Bool = !lab.reruns.isExhausted
+    // Random numbers may also fail after the first nudge, so a time of day is blamed only after a second.
+    if !isSeededFromClock, trial.choice.varied == [.timeOfDay], stalls.isEmpty {
+      isSeededFromClock = passes(ifClockIsAhead: Self.nudge * 2)
+    }
     selectTest()
     attempt { $0.choice.varied.removeAll { $0 == .focus } }
     // A replay has the seed's own budget.
@@ -196,9 +200,11 @@ struct CauseSearch {
     reduce(variationsWhere: \.isRandomSource)
   }
 
-  var dependsOnLastDigitsOfClock: Bool {
+  var dependsOnLastDigitsOfClock: Bool { passes(ifClockIsAhead: Self.nudge) }
+
+  private func passes(ifClockIsAhead offset: Nanoseconds) -> Bool {
     var nudged: Trial = trial
-    nudged.choice.clockOffset = Self.nudge
+    nudged.choice.clockOffset = offset
     return shows(nudged) == false && shows(trial) == true
   }
 
