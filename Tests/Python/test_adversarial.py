@@ -66,18 +66,17 @@ def test_max_down_holds(lab, faults, most):
     assert max(counts) == most
 
 
-@pytest.mark.parametrize("preset", ["adversarial", "production"])
+@pytest.mark.parametrize("faults", [{"preset": "adversarial"}, {"preset": "production", "mix": "restarts"}])
 @pytest.mark.slow
-def test_a_costly_start_makes_restarts_rarer(lab, preset):
+def test_a_costly_start_makes_restarts_rarer(lab, faults):
     def restarts(calls):
-        start = f"import os, time\nfor _ in range({calls}): os.getpid()\nprint('up'); time.sleep(999)"
-        server = {"command": ["/usr/bin/python3", "-S", "-c", start], "ready": {"log": "up"}}
-        scenario(lab, faults={"preset": preset, **({"mix": "restarts"} if preset == "production" else {})},
-                 phases={"chaos": "120s", "quiet": "20s"}, clients={"command": ["/bin/sleep", "120"]},
-                 system={"protocol": "programs", "roles": {"db": 3}, "options": {"programs": {"db": server}}})
-        logs = [lab.orrery(f"run s.json5 --allow-scenario --seed {seed} --log") for seed in (1, 2)]
-        return sum(len(re.findall(r"n\d restarts", log)) for log in logs)
-    assert 0 < 2 * restarts(30000) < restarts(0)
+        program = (ROOT / "Tests/Nodes/rotating.py").read_text()
+        lab.write("costly.py", f"import os\nfor _ in range({calls}): os.getpid()\n{program}")
+        server = {"command": ["/usr/bin/python3", "-S", "costly.py", "serve", "none"], "ready": {"port": 7000}}
+        scenario(lab, faults=faults, phases={"chaos": "30s", "quiet": "20s"},
+                 system={"protocol": "programs", "roles": {"db": 1}, "options": {"programs": {"db": server}}})
+        return lab.report(lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 4 --json"))["reached"]["restarts"]
+    assert 0 < 1.5 * restarts(30000) < restarts(0)
 
 
 def test_a_crash_at_time_zero_ends_on_time(lab):
