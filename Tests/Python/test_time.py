@@ -113,7 +113,7 @@ def test_only_a_long_or_heavy_loop_lets_a_timer_fire(lab, words, code):
 
 @pytest.mark.slow
 def test_a_busy_test_is_named(lab):
-    lab.write("test_it.py", "import unittest\nclass T(unittest.TestCase):\n def test_spins(self):\n  while True: pass\n")
+    lab.write("test_it.py", "import unittest\nclass T(unittest.TestCase):\n def test_spins(_):\n  while 1: pass\n")
     output = lab.orrery("test --seed 1 --runs 1 --for 8s -- /usr/bin/python3 -m unittest", 2)
     assert re.search(r"test_spins \S+ \(the main thread of python3 on n1\) is busy", output)
 

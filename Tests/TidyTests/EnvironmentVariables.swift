@@ -87,7 +87,11 @@ struct VariableGroup {
       ("ORRERY_WORKSPACE", "For a client with a `workspace`, the path of that folder."),
       ("ORRERY_HISTORY", "For a client, the file to which it may write [a history](histories.md)."),
       ("ORRERY_CONTROL", "For a test program, the URL by which it [steers the run](control.md)."),
-      ("ORRERY_SEED", "For a test program, the seed of the run, such as `0x2a`."),
+      (
+        "ORRERY_SEED",
+        "For a test program, the seed of the run, such as `0x2a`, or of the start that "
+          + "[focused runs](variations.md#focused-runs) share."
+      ),
       ("ORRERY_JOBS", "In the workload [`jobs`](jobs.md), the file to which workers report."),
       (
         "ORRERY_EVENTS",
