@@ -40,6 +40,14 @@ def test_later_runs_begin_at_a_snapshot_and_leave_out_the_tests_without_threads_
     assert {test["outcome"] for test in lab.report(output)["tests"]} == {"always_passes"}
 
 
+def test_the_snapshot_of_pytest_comes_after_its_collection(lab):
+    lab.write("test_it.py", SLEEPS)
+    output = lab.orrery(f"test --jobs 1 -q --seed 9 --runs 2 --json -- {sys.executable} -m pytest", 2, PATH=PATH,
+                        ORRERY_SNAPSHOTS="log")
+    assert output.count("snapshot 0 restored") == 2
+    assert [counts.get("left_out") for counts in runs(lab, output).values()] == [2, 2, None]
+
+
 @pytest.mark.slow
 def test_the_summary_says_how_many_runs_the_tests_had(lab):
     assert "runs 10 for 1 test with threads or timers, and 8 for the other 2" in campaign(

@@ -35,6 +35,10 @@ struct TestBoundariesTests {
     #expect(events == [.ends("adds"), .ends("pays"), .ends("cart::adds")])
   }
 
+  @Test func `the collection of pytest is no test`() {
+    #expect(Self.events(of: ["collecting ... ", "collected 2 items\n"]) == [])
+  }
+
   @Test func `other output has no events, however long its lines are`() {
     let long = String(repeating: "x", count: 3 * TestBoundaries.longestText)
     #expect(

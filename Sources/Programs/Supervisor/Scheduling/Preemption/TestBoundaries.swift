@@ -1,6 +1,7 @@
 /// Recognises in a runner's output the moments at which tests begin and end, while the runner is still writing it.
 ///
-/// A mistake here only moves stalls. The outcomes of tests come from the exact readers of `OrreryRunners`.
+/// A mistake here only moves stalls, or spoils a focused run's saving. The outcomes of tests come from the exact readers
+/// of `OrreryRunners`.
 struct TestBoundaries {
   enum Event: Equatable {
     /// A test begins, and the previous one of this runner is over.
@@ -19,6 +20,8 @@ struct TestBoundaries {
   static let longestText: Int = 1_024
   /// What `unittest` and Rust's harness write between a test's name and its outcome.
   private static let dots: String = " ... "
+  /// What pytest writes before those dots while it imports the tests.
+  private static let collection: String = "collecting"
 
   private var line: [UInt8] = []
   private var previousLine: [UInt8] = []
@@ -51,6 +54,7 @@ struct TestBoundaries {
     guard line.last == UInt8(ascii: " ") else { return nil }
     let text: String = text
     if let head = text.preceding(Self.dots) {
+      guard head != Self.collection else { return nil }
       if let name = head.following("test "), !name.utf8.contains(UInt8(ascii: " ")) {
         return .ends(name)
       }
