@@ -1,7 +1,7 @@
 /// Recognises in a runner's output the moments at which tests begin and end, while the runner is still writing it.
 ///
-/// A mistake here only moves stalls, or spoils a focused run's saving. The outcomes of tests come from the exact readers
-/// of `OrreryRunners`.
+/// A mistake here only moves stalls, or spoils a focused run's saving. The outcomes of tests come from the exact
+/// readers of `OrreryRunners`.
 struct TestBoundaries {
   enum Event: Equatable {
     /// A test begins, and the previous one of this runner is over.
