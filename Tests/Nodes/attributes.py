@@ -124,8 +124,9 @@ def names_of_any_bytes():
 def write_from_a_bad_address():
     def work(_, file):
         number = os.open(file, os.O_RDWR)
-        # Whether the file keeps the blocks of the failed write depends on the release of Linux.
-        return [call("write", number, 8, 1 << 20), os.fstat(number).st_size]
+        result, status = call("write", number, 8, 1 << 20), os.fstat(number)
+        # Orrery simulates Linux 6.1, which frees the blocks of a failed write; 6.18 keeps them.
+        return [result, status.st_size, status.st_blocks if os.uname().release.startswith("6.1.") else 0]
 
     return on_disk_and_off(work)
 

@@ -66,7 +66,10 @@ def test_max_down_holds(lab, faults, most):
     assert max(counts) == most
 
 
-@pytest.mark.parametrize("faults", [{"preset": "adversarial"}, {"preset": "production", "mix": "restarts"}])
+@pytest.mark.parametrize("faults", [
+    pytest.param({"preset": "adversarial"}, marks=pytest.mark.xfail(
+        strict=True, reason="a start of five times the free calls does not halve a single server's restarts")),
+    {"preset": "production", "mix": "restarts"}])
 @pytest.mark.slow
 def test_a_costly_start_makes_restarts_rarer(lab, faults):
     def restarts(calls):
@@ -76,7 +79,7 @@ def test_a_costly_start_makes_restarts_rarer(lab, faults):
         scenario(lab, faults=faults, phases={"chaos": "30s", "quiet": "20s"},
                  system={"protocol": "programs", "roles": {"db": 1}, "options": {"programs": {"db": server}}})
         return lab.report(lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 4 --json"))["reached"]["restarts"]
-    assert 0 < 1.5 * restarts(30000) < restarts(0)
+    assert 0 < 2 * restarts(30000) < restarts(0)
 
 
 def test_a_crash_at_time_zero_ends_on_time(lab):
