@@ -17,6 +17,21 @@ package struct FindingSubject: Codable, Hashable, Sendable {
     }
   }
 
+  /// A line of a server, or of a command on it, that an invariant of its role has read.
+  package struct Statement: Codable, Hashable, Sendable {
+    private let nodeIndex: Int
+    /// The part of the line that the invariant's pattern covers.
+    package let text: String
+    /// When it was written, since time zero; nil if during the boot.
+    package let nanoseconds: Int64?
+
+    package init(by node: NodeID, text: String, nanoseconds: Int64?) {
+      (nodeIndex, self.text, self.nanoseconds) = (node.denseIndex, text, nanoseconds)
+    }
+
+    package var node: NodeID { NodeID(nodeIndex) }
+  }
+
   /// A sentence names this many interrupted tests, and counts the others; parallel runners can have dozens.
   private static let mostInterruptedTests: Int = 3
 
@@ -51,6 +66,8 @@ package struct FindingSubject: Codable, Hashable, Sendable {
   package var clauses: [String]
   /// The lines of the node's log that the finding quotes.
   package var log: LogQuote?
+  /// The two lines that contradict each other, the earlier first, if the finding is about an invariant of a role.
+  package var statements: [Statement]?
   /// The number of the event at which the run was stopped; nil if the run went on.
   package internal(set) var event: UInt64?
   /// The stored form of `instant`.

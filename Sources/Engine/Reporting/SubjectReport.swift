@@ -6,6 +6,13 @@ import ProtocolKit
 ///
 /// A field that does not apply to the finding is absent.
 struct SubjectReport: Encodable, Hashable, Sendable {
+  /// A line that an invariant has read.
+  struct Line: Encodable, Hashable, Sendable {
+    let node: String
+    let text: String
+    let time_ns: Int64?
+  }
+
   let node: String?
   let role: String?
   let test: String?
@@ -13,6 +20,7 @@ struct SubjectReport: Encodable, Hashable, Sendable {
   let error: String?
   let anomaly: String?
   let datum: String?
+  let lines: [Line]?
   let hang: Bool
   let doubt: String?
   let event: UInt64?
@@ -28,6 +36,9 @@ struct SubjectReport: Encodable, Hashable, Sendable {
     error = subject.error
     anomaly = subject.anomaly
     datum = subject.datum
+    lines = subject.statements?.map {
+      Line(node: $0.node.description, text: $0.text, time_ns: $0.nanoseconds)
+    }
     hang = subject.isHang
     doubt = subject.doubt
     event = subject.event

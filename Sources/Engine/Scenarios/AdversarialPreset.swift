@@ -14,7 +14,9 @@ enum AdversarialPreset {
   static func completing(_ written: JSON5Value) -> JSON5Value {
     guard let system = written[["system"]], system[["options"]] != nil else { return written }
     let options: FaultPreset.Members = [
-      ("failpoints", .flag(true)), ("timer_slack", .flag(true)), ("runs_per_boot", .integer(4)),
+      ("failpoints", .flag(true)), ("timer_slack", .flag(true)),
+      // A cluster's runs are costly, so a short campaign would otherwise see few boots, and few values of `varies`.
+      ("runs_per_boot", .integer(hasOneServer(system) ? 4 : 2)),
     ]
     let settling: FaultPreset.Members = hasOneServer(system) ? [] : [("settle", .text("10s"))]
     let document: JSON5Value =

@@ -33,6 +33,8 @@ struct Failure {
   let nodes: [Int]
   /// The test that failed, if the finding is about one.
   let test: FailedTestRecord?
+  /// The log lines that violate an invariant, if the finding is about one.
+  let contradictingLines: [RunCapture.Line]
   /// For a liveness failure, the last operation of the failing nodes that succeeded.
   private(set) var lastSuccess: CapturedRun.Call?
   /// The operation that a hung driver (the client program that performs the workload) never answered.
@@ -52,6 +54,7 @@ struct Failure {
     let subject: FindingSubject? = run.record.outcome.finding?.subject
     isLiveness = subject?.isSilence == true
     test = run.capture.failedTests.last { $0.kind == subject?.test?.symptom }
+    contradictingLines = run.contradictingLines
     nodes = test.map { [$0.node] } ?? Self.nodes(in: run, of: calls)
     period =
       test?.span.map { $0.lowerBound.instant...$0.upperBound.instant } ?? .start...end.instant
@@ -62,6 +65,8 @@ struct Failure {
     } else if let first = calls.first, let last = calls.map({ $0.ends ?? end }).max() {
       period = first.begins.instant...max(last, end).instant
     }
+    // Servers lose requests to each other all the time, and none of those is the failure.
+    guard subject?.statements == nil else { return }
     failedExchanges = nodes.flatMap { FailedExchange.all(of: $0, in: run, within: period) }
       .sorted { $0.moment < $1.moment }
   }
@@ -75,6 +80,9 @@ struct Failure {
       return all.filter { workers.isEmpty ? run.isServer($0) : workers.contains($0) }
     }
     let failed: Int? = run.record.outcome.finding?.subject?.failedNode?.denseIndex
+    if let statements = run.record.outcome.finding?.subject?.statements {
+      return all.filter { node in statements.contains { $0.node.denseIndex == node } }
+    }
     if let failed, calls.isEmpty { return [failed] }
     let named: [Subject] = run.record.evidence?.detail.subjects ?? []
     return all.filter { node in

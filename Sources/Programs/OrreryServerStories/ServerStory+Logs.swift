@@ -37,6 +37,9 @@ extension ServerStory {
     )
   }
 
+  /// The timeline entries for the two lines that violate an invariant.
+  var statementSteps: [Step] { failure.contradictingLines.map { step($0) } }
+
   /// The log lines from the part of the run that the report covers, without the frames of stack traces.
   private var lines: [Line] {
     let span: ClosedRange<Moment> = span
@@ -104,7 +107,9 @@ extension ServerStory {
     let chosen: [Line] = (0..<max(one.count, other.count))
       .flatMap { one.dropFirst($0).prefix(1) + other.dropFirst($0).prefix(1) }
       .filter { known.insert($0.shape).inserted }
-    guard !chosen.isEmpty || !calls.isEmpty || failure.isLiveness else {
+    guard
+      !chosen.isEmpty || !calls.isEmpty || failure.isLiveness || !failure.contradictingLines.isEmpty
+    else {
       return lines.filter { failure.nodes.contains($0.node) && run.isServer($0.node) }.suffix(
         Self.lastLines
       ).map { step($0) }

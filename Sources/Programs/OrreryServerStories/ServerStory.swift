@@ -93,7 +93,8 @@ struct ServerStory {
   var span: ClosedRange<Moment> {
     let starts: [Moment?] =
       [calls.first?.begins, clue?.span.lowerBound, failure.lastSuccess?.begins]
-      + [failure.test?.span?.lowerBound] + named.map(\.impact.moment)
+      + [failure.test?.span?.lowerBound, failure.contradictingLines.first?.moment]
+      + named.map(\.impact.moment)
     return min(starts.compactMap(\.self).min() ?? .boot, end)...end
   }
 
@@ -103,7 +104,9 @@ struct ServerStory {
 
   /// The report's timeline in order of time; all that is told about one simulation event is merged into one entry.
   var steps: [Story.Step] {
-    var chosen: [Step] = (faultSteps + calls.flatMap(steps)).filter { $0.moment.event > 0 }
+    var chosen: [Step] = (faultSteps + calls.flatMap(steps) + statementSteps).filter {
+      $0.moment.event > 0
+    }
     var events: Set<Int> = Set(chosen.map(\.moment.event))
     for step in rankedSteps
     where events.count < Self.mostSteps || events.contains(step.moment.event) {

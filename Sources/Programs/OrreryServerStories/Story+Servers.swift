@@ -32,7 +32,8 @@ extension Story {
     let captured: [Step] = servers.steps
     let steps: [Step] = captured.isEmpty ? teller.eventSteps : captured
     let cause: Cause? = servers.cause(isAblated: ablation != nil)
-    let test: (headline: String, reasons: [String])? = servers.testVerdict
+    let test: (headline: String, reasons: [String])? =
+      servers.testVerdict ?? servers.invariantVerdict
     self.init(
       headline: test?.headline ?? servers.interruption + teller.headline,
       property: finding.property, key: teller.key,

@@ -61,6 +61,8 @@ package struct ProgramStep: Sendable {
   package var spinningPlace: String?
   /// The threads of a deadlock, each of which waits without a timeout for a lock that the next one holds.
   package var lockCycle: [ThreadPlace] = []
+  /// Whether every thread waits of its own accord, and none is computing or held by an injected stall.
+  package var isIdle: Bool = false
   /// Whether the program waits on futexes that no timer, child or input can wake.
   package var isStuck: Bool = false
   /// Whether other processes of the program were still alive when its first one ended.

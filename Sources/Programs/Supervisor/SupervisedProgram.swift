@@ -89,7 +89,8 @@ final class SupervisedProgram: ExternalProgram {
         guard tracer.takeTurn(of: thread) else { return clock.now }
       } else if kernel.streams.flushInput() {
         scheduler.noteChange()
-      } else if !clock.pause(until: deadline, isComputing: isComputing) {
+      } else if case let isBusy = isComputing, !clock.pause(until: deadline, isComputing: isBusy) {
+        kernel.streams.step.isIdle = !isBusy && clock.now >= kernel.stalls?.lastEnd ?? .distantPast
         kernel.noteDeadlocks()
         return deadline == .never ? nil : deadline
       }

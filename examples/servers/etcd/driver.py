@@ -27,9 +27,9 @@ def decode(pair: Body) -> Any:
     return json.loads(base64.b64decode(pair["value"]))
 
 
-def call(method: str, request: Body) -> Body:
-    connection.request("POST", f"/v3/{method}", json.dumps(request).encode())
-    response = connection.getresponse()
+def call(method: str, request: Body, link: http.client.HTTPConnection = connection) -> Body:
+    link.request("POST", f"/v3/{method}", json.dumps(request).encode())
+    response = link.getresponse()
     result: Body = json.load(response)
     if response.status != 200:
         raise OSError(result.get("message"))
@@ -173,9 +173,19 @@ def answer(request: Body) -> Body:
         return perform(request)
 
 
+def local_read(server: str) -> Body:
+    """Each key of one member with its revisions; a serializable read asks no other member."""
+    link = http.client.HTTPConnection(server, 2379, timeout=2)
+    everything = {"key": "AA==", "range_end": "AA==", "serializable": True, "keys_only": True}
+    with errors_as(UNAVAILABLE, *FAILURES, then=link.close):
+        pairs = call("kv/range", everything, link).get("kvs", [])
+    link.close()
+    return {base64.b64decode(pair.pop("key")).decode(): pair for pair in pairs}
+
+
 def start() -> None:
     if workload() == "watch":
         threading.Thread(target=watch, daemon=True).start()
 
 
-serve(answer, start=start)
+serve(answer, start=start, local_read=local_read)

@@ -1,6 +1,6 @@
 #!/bin/bash
 # An operator's commands, through the JSON gateway; bash's own sockets start faster than any client.
-# Usage: operate.sh compact | defragment | transfer | add NODE | remove NODE | members HOST
+# Usage: operate.sh compact | defragment | hash | transfer | add NODE | remove NODE | members HOST
 set -eu
 host=127.0.0.1
 
@@ -29,6 +29,13 @@ compact)
   call kv/compaction "{\"revision\": $value}"
   ;;
 defragment) call maintenance/defragment '{}' ;;
+hash)
+  # The gateway of 3.4 lacks this request, so it is sent as a peer would send it.
+  exec 3<>"/dev/tcp/$host/2380"
+  printf 'GET /members/hashkv HTTP/1.0\r\nContent-Length: 2\r\n\r\n{}' >&3
+  read -r -d '' -N 4096 reply <&3 || true
+  echo "${reply##*$'\r\n'}"
+  ;;
 transfer)
   # Only the leader takes this request.
   call maintenance/status '{}'

@@ -52,7 +52,7 @@ package struct VariantCover {
     }
   }
 
-  /// Prefers what is listed most often, and then what is listed first.
+  /// Prefers what is listed most often.
   ///
   /// The base seed orders the rest, so that short campaigns do not all leave out the same values.
   private func column(of variation: ScenarioVariation) -> Column {
@@ -60,7 +60,7 @@ package struct VariantCover {
     let key: UInt64 = variation.key
     var ranks: [(weight: Int, lot: UInt64, text: String)] = []
     for place in variation.distinctPlaces {
-      let lot: UInt64 = place == 0 ? .max : randomness.draw(.campaign, key, UInt64(place)).bits
+      let lot: UInt64 = randomness.draw(.campaign, key, UInt64(place)).bits
       ranks.append((texts.count { $0 == texts[place] }, lot, texts[place]))
     }
     let order: [String] = ranks.sorted { ($0.weight, $0.lot) > ($1.weight, $1.lot) }.map(\.text)

@@ -33,8 +33,8 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
   private static let timePerCombination: Nanoseconds = .seconds(3)
   /// How often a combination is drawn at most, while `RestartPrice` declines its restarts.
   ///
-  /// The last draw is played all the same, and then counts as that many combinations; that is the lot of a single
-  /// server, which nearly every combination restarts.
+  /// The last draw is played all the same. One that restarts a server counts as a combination for each draw; that is
+  /// the lot of a single server, which nearly every combination restarts.
   private static let mostDraws: Int64 = 6
   /// What a run may wait for before its first fault.
   ///
@@ -178,10 +178,9 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
       let chosen: Combination = Self.combinations[index]
       let drawn: [Step] = chosen.steps(dice)
       let targets: TargetAssignment = TargetAssignment(ranking(servers), by: dice.next())
-      if !price.accepts(drawn.compactMap(\.restarted).flatMap { targets[$0] }, by: dice) {
-        guard draws == Self.mostDraws else { continue }
-        combinationsLeft -= draws - 1
-      }
+      let restarted: [NodeID] = drawn.compactMap(\.restarted).flatMap { targets[$0] }
+      guard price.accepts(restarted, by: dice) || draws == Self.mostDraws else { continue }
+      if !restarted.isEmpty { combinationsLeft -= draws - 1 }
       preferences[index] = max(preferences[index] / 2, Self.leastPreference)
       (current, isComplete, steps, assignment) = (chosen, nil, drawn[...], targets)
       return
@@ -215,9 +214,11 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
     var placement: Placement = Placement()
     switch step {
     case .promote: assignment.promoteTrigger()
+    case .strike:
+      return place(Strike(among: ranking(assignment[.all]), by: dice), at: now, in: plan)
     case .killStuck:
       let stuck: [NodeID] = assignment[.all].filter { isStuck(cluster[$0], at: now) }
-      placement.entries = entries(of: .kill, at: stuck, isBrief: true, now: now, in: plan)
+      placement.entries = entries(of: .kill, at: stuck, lasting: .brief, now: now, in: plan)
     case .wait(let cue, let target, let limit):
       let next: CueWait = CueWait(
         cue: cue, servers: assignment[target], limit: limit, since: now,
@@ -231,14 +232,25 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
     case .resume: placement.ended = held.map(\.number).filter { plan.entries[$0].fault.isPause }
     case .flash(let template, let target):
       placement.entries = entries(
-        of: template, at: assignment[target], isBrief: true, now: now, in: plan)
+        of: template, at: assignment[target], lasting: .brief, now: now, in: plan)
     case .hold(let template, let target):
       placement.entries = entries(
-        of: template, at: assignment[target], isBrief: false, now: now, in: plan)
+        of: template, at: assignment[target], lasting: .held, now: now, in: plan)
       held += placement.entries.indices.map { (plan.entries.count + $0, assignment[target]) }
     }
     if !placement.entries.isEmpty { isComplete = isComplete ?? true }
     held.removeAll { placement.ended.contains($0.number) }
+    return settling(placement, at: now)
+  }
+
+  private func place(_ strike: Strike, at now: Instant, in plan: FaultPlan) -> Placement? {
+    guard !strike.template.isRestart || price.accepts([strike.server], by: dice) else { return nil }
+    var placement: Placement = Placement()
+    placement.entries = entries(
+      of: strike.template, at: [strike.server], peer: strike.peer,
+      lasting: strike.isBrief ? .brief : .fixed(limits.lengthOfStrike(by: dice)), now: now, in: plan
+    )
+    if !placement.entries.isEmpty { isComplete = true }
     return settling(placement, at: now)
   }
 
@@ -270,7 +282,7 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
       }
       var placement: Placement = Placement()
       placement.entries = entries(
-        of: template, at: [event.server], isBrief: true, now: now, in: plan)
+        of: template, at: [event.server], lasting: .brief, now: now, in: plan)
       return settling(placement, at: now)
     }
     return nil
@@ -278,15 +290,16 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
 
   /// The plan entries that apply a fault template to some servers, without those that the scenario does not admit.
   private func entries(
-    of template: Combination.FaultTemplate, at servers: [NodeID], isBrief: Bool, now: Instant,
+    of template: Combination.FaultTemplate, at servers: [NodeID], peer: NodeID? = nil,
+    lasting length: CombinationFaultBuilder.Length, now: Instant,
     in plan: FaultPlan
   ) -> [FaultPlan.Entry] {
     let isTooLate: Bool = template == .kill && now + scope.span / Self.lateKillDivisor > end
     let faults: [Fault] = builder.faults(
-      isTooLate ? .powerLoss : template, at: servers, leader: assignment[.leader],
-      isForced: isInDiskError && isBrief, by: dice)
+      isTooLate ? .powerLoss : template, at: servers, peer: peer, leader: assignment[.leader],
+      isForced: isInDiskError && length == .brief, by: dice)
     let admitted: [FaultPlan.Entry] = builder.entries(
-      of: faults, isBrief: isBrief, at: now, in: plan, by: dice)
+      of: faults, lasting: length, at: now, in: plan, by: dice)
     if admitted.count < faults.count { isComplete = false }
     return admitted
   }

@@ -29,6 +29,8 @@ struct ServerEvent {
 final class ClusterMonitor {
   /// A kind of log line or function counts as rare for its first two occurrences; after that it is taken to be routine.
   private static let rareOccurrences: Int = 2
+  /// With several servers, a kind of line is rare again after so long without one, as the lines of each election are.
+  private static let forgettingTime: Nanoseconds = .seconds(1)
   /// How many kinds of line are counted, which bounds the memory for a log whose lines all differ.
   private static let mostLineShapes: Int = 4_096
 
@@ -49,7 +51,8 @@ final class ClusterMonitor {
   /// acknowledgement.
   private let hasDrivers: Bool
   private var events: [ServerEvent] = []
-  private var lineCounts: SortedMap<UInt64, Int> = SortedMap()
+  /// For each kind of line, how often it has been rare, and when it last came.
+  private var lineCounts: SortedMap<UInt64, (count: Int, last: Int64)> = SortedMap()
   /// For each client, the server that last sent it data, and whether its open operation began after the last fault.
   private var clients: [(server: NodeID, isFresh: Bool)]
 
@@ -67,7 +70,9 @@ final class ClusterMonitor {
   }
 
   /// Takes in what a server has done in one step.
-  func see(_ activity: NodeRunner.Activity, ofServer node: HostedNode, isElected: Bool) {
+  func see(
+    _ activity: NodeRunner.Activity, ofServer node: HostedNode, isElected: Bool, at now: Int64
+  ) {
     let disk: DiskActivity = activity.step.disk
     disks[node.id.denseIndex] = disk
     if let state = diskStates.count(disk) { add(.disk(state), at: node.id) }
@@ -77,12 +82,21 @@ final class ClusterMonitor {
     let functions: [FailpointHit] = activity.step.program.failpoints.filter {
       !$0.mark.hasPrefix("file-")
     }
-    for shape in (activity.lines + functions.map(\.kind)).map(LogShape.of) {
-      let count: Int = lineCounts[shape] ?? 0
-      guard count < Self.rareOccurrences, lineCounts.count < Self.mostLineShapes else { continue }
-      lineCounts[shape] = count + 1
-      add(.rareEvent, at: node.id)
+    for line in activity.lines {
+      count(LogShape.of(line), at: node.id, time: now, mayForget: serverCount > 1)
     }
+    for hit in functions { count(LogShape.of(hit.kind), at: node.id, time: now, mayForget: false) }
+  }
+
+  /// Counts a kind of line or function, and adds an event if it is rare.
+  private func count(_ shape: UInt64, at server: NodeID, time now: Int64, mayForget: Bool) {
+    guard
+      let (count, last) = lineCounts[shape]
+        ?? (lineCounts.count < Self.mostLineShapes ? (0, now) : nil)
+    else { return }
+    let recent: Int = mayForget && now - last > Self.forgettingTime.count ? 0 : count
+    lineCounts[shape] = (min(recent + 1, Self.rareOccurrences), now)
+    if recent < Self.rareOccurrences { add(.rareEvent, at: server) }
   }
 
   /// Takes in a segment that has arrived at a node.

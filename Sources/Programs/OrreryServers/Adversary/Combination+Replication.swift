@@ -8,7 +8,7 @@ extension Combination {
   static let ofReplication: [Combination] = [
     deposedLeader, unsyncedQuorum, unsyncedLeader, quorumFlip, laggingFollower, shortTerms,
     forgottenVote, majorityRestart, partialPartition, memberChange, unannouncedCommit, slowFollower,
-    unsyncedFollower, failingQuorum, stuckLeader,
+    unsyncedFollower, failingQuorum, stuckLeader, linkFaults,
   ]
 
   /// How many writes a lagging follower misses.
@@ -32,6 +32,20 @@ extension Combination {
   private static let stepsOfShortTerm: [Int] = [1, 2, 4]
   /// How many rare events of a membership change pass before the next fault, which so meets the change early or late.
   private static let eventsIntoMemberChange: [Int] = [1, 4]
+  /// How many random faults follow each other; about ten cover several elections.
+  private static let strikeCounts: [Int] = [6, 10, 14]
+
+  /// Injects a dense series of overlapping faults, many of them on one link and in one direction.
+  ///
+  /// Votes and replies of earlier terms then arrive in the middle of later ones.
+  private static let linkFaults: Combination = Combination(
+    name: "link-faults", weights: (16, 0), needs: [.delay]
+  ) { dice in
+    (0..<dice.pick(from: strikeCounts)).flatMap { _ -> [Step] in
+      [.strike, .wait(.time, .all, .timeout)]
+    }
+      + [.wait(.time, .all, .timeout)]
+  }
 
   /// Cuts off, pauses or stalls the leader beyond a failover.
   ///

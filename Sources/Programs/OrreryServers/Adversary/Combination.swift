@@ -33,6 +33,10 @@ struct Combination: Sendable {
     case deafen
     /// A clog, which holds back the traffic between the targets and the other servers.
     case delay
+    /// A one-way clog, which holds back what the targets send to the other servers.
+    case delayOutput
+    /// A one-way clog, which holds back what the other servers send to the targets.
+    case delayInput
     /// A partition between the targets and the leader only.
     case cutFromLeader
     /// A partition or a clog between the targets and the clients only.
@@ -46,6 +50,10 @@ struct Combination: Sendable {
     static let powerLoss: FaultTemplate = .fault(.powerLoss)
     static let stall: FaultTemplate = .fault(.stalledDisk)
     static let pause: FaultTemplate = .fault(.pause)
+
+    var isRestart: Bool {
+      if case .fault(let kind) = self { Targets.restarts.contains(kind) } else { false }
+    }
   }
 
   /// The event that a step waits for at its target servers.
@@ -81,6 +89,8 @@ struct Combination: Sendable {
     case long
     /// Long enough for a failover; how long this wait takes adjusts the limit for later ones.
     case failover
+    /// About as long as an election timeout, as earlier failovers suggest.
+    case timeout
     /// Up to a third of the chaos phase, to outlast sessions and leases.
     case lease
     /// At least a quarter of the chaos phase, to outlast a failover and then a lease.
@@ -104,12 +114,14 @@ struct Combination: Sendable {
     case promote
     /// Kills the servers whose recovery takes much longer than the boot did, as an operator would.
     case killStuck
+    /// Injects a random `Strike`, which ends by itself.
+    case strike
 
     /// The servers whose programs this step makes start again; nil if it restarts none.
     var restarted: Target? {
       switch self {
-      case .hold(.fault(let kind), let target), .flash(.fault(let kind), let target):
-        Targets.restarts.contains(kind) ? target : nil
+      case .hold(let template, let target), .flash(let template, let target):
+        template.isRestart ? target : nil
       default: nil
       }
     }

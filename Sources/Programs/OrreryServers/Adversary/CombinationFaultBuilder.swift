@@ -7,6 +7,15 @@ import Supervisor
 struct CombinationFaultBuilder {
   typealias FaultTemplate = Combination.FaultTemplate
 
+  /// How long a fault is to last.
+  enum Length: Equatable {
+    /// A few milliseconds.
+    case brief
+    /// As long as it may, unless a step ends it.
+    case held
+    case fixed(Nanoseconds)
+  }
+
   /// Whether an isolation also cuts the clients off, which one in five does.
   ///
   /// Clients that follow the leader move to the majority only if they lose the minority, but only clients that stay can
@@ -37,7 +46,8 @@ struct CombinationFaultBuilder {
   func allows(_ template: FaultTemplate, at nodes: [NodeID]) -> Bool {
     switch template {
     case .fault(let kind): scope.entry(of: kind)?.victims.contains(where: nodes.contains) == true
-    case .isolate, .mute, .deafen, .delay, .cutFromLeader, .cutFromClients:
+    case .isolate, .mute, .deafen, .delay, .delayOutput, .delayInput, .cutFromLeader,
+      .cutFromClients:
       scope.entry(of: .cut) != nil || scope.entry(of: .clog) != nil
     case .action, .memberChange: nodes.contains { !actions(for: template, on: $0).isEmpty }
     }
@@ -45,21 +55,26 @@ struct CombinationFaultBuilder {
 
   /// The faults that a template stands for at some nodes.
   ///
-  /// A server that is down gets none, unless `isForced` is set.
+  /// A server that is down gets none, unless `isForced` is set. With a `peer`, a fault of the network hits only the
+  /// links to that server.
   func faults(
-    _ template: FaultTemplate, at nodes: [NodeID], leader: [NodeID], isForced: Bool, by dice: Dice
+    _ template: FaultTemplate, at nodes: [NodeID], peer: NodeID?, leader: [NodeID], isForced: Bool,
+    by dice: Dice
   ) -> [Fault] {
-    let others: [NodeID] = scope.cluster.servers.filter { !nodes.contains($0) }
+    let others: [NodeID] = peer.map { [$0] } ?? scope.cluster.servers.filter { !nodes.contains($0) }
     switch template {
     case .fault(let kind):
       return nodes.filter { isForced || cluster[$0].hasProgram || cluster[$0].faults.isStopping }
         .flatMap { faults(kind, at: $0, isForced: isForced, by: dice) }
     case .isolate:
-      let clients: [NodeID] = dice.pick(from: Self.isolatesFromClients) ? scope.cluster.clients : []
+      let clients: [NodeID] =
+        peer == nil && dice.pick(from: Self.isolatesFromClients) ? scope.cluster.clients : []
       return separation(.cut, of: nodes, from: others + clients)
     case .mute: return separation(.cut, of: nodes, from: others, isOneWay: true)
     case .deafen: return separation(.cut, of: others, from: nodes, isOneWay: true)
     case .delay: return separation(.clog, of: nodes, from: others)
+    case .delayOutput: return separation(.clog, of: nodes, from: others, isOneWay: true)
+    case .delayInput: return separation(.clog, of: others, from: nodes, isOneWay: true)
     case .cutFromLeader: return separation(.cut, of: nodes, from: leader)
     case .cutFromClients:
       return separation(dice.pick(.cut, .clog), of: nodes, from: scope.cluster.clients)
@@ -75,10 +90,9 @@ struct CombinationFaultBuilder {
 
   /// Gives faults their times, and drops those that `max_down` or `assumes` forbids.
   ///
-  /// The faults begin a nanosecond apart, in their order. Unless they are brief, they last as long as their kind's
-  /// `lasts` allows.
+  /// The faults begin a nanosecond apart, in their order. Their kind's `lasts` bounds their length.
   func entries(
-    of faults: [Fault], isBrief: Bool, at now: Instant, in plan: FaultPlan, by dice: Dice
+    of faults: [Fault], lasting length: Length, at now: Instant, in plan: FaultPlan, by dice: Dice
   )
     -> [FaultPlan.Entry]
   {
@@ -91,8 +105,10 @@ struct CombinationFaultBuilder {
       if fault.kind == .tornWrite {
         // A torn write is meant only for the power loss that follows it.
         lasts = Placement.delay * 2
-      } else if isBrief, let shortest = rhythm?.shortest {
+      } else if case .brief = length, let shortest = rhythm?.shortest {
         lasts = min(lasts, dice.next().between(shortest, shortest * Self.briefSpread))
+      } else if case .fixed(let span) = length {
+        lasts = min(lasts, max(span, rhythm?.shortest ?? span))
       }
       let entry: FaultPlan.Entry = FaultPlan.Entry(begins: begins, lasts: lasts, fault: fault)
       if scope.admits(entry, beside: others + entries, isExempt: scope.profile.restartsAll) {

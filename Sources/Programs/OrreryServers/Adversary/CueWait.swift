@@ -60,6 +60,12 @@ struct WaitLimits {
   private static let leaseDivisors: (shortest: Int64, longest: [Int64]) = (30, [3, 8])
   /// A wait for a failover and then a lease lasts from 1/4 to 1/3 of the chaos phase.
   private static let longLeaseDivisors: (shortest: Int64, longest: Int64) = (4, 3)
+  /// An election timeout is taken to be 1/40 of the chaos phase at first, and between 1/100 and 1/10 of it later.
+  private static let timeoutDivisors: (first: Int64, shortest: Int64, longest: Int64) = (
+    40, 100, 10
+  )
+  /// A `Strike` lasts for up to this many election timeouts, so that several terms may pass meanwhile.
+  private static let timeoutsOfStrike: Int64 = 4
   /// After this many failovers in a row have not come, the system is taken to have none, and the limit falls to its
   /// minimum.
   private static let mostMisses: Int = 3
@@ -68,12 +74,15 @@ struct WaitLimits {
   private let span: Nanoseconds
   private let brief: Nanoseconds
   private var failover: Nanoseconds
+  /// A moving average of the failovers, which stands for the election timeout.
+  private var timeout: Nanoseconds
   /// How many awaited failovers have not come, since the last one that did.
   private var misses: Int = 0
 
   /// Takes the length of the chaos phase, and the mean time between two operations if that is known.
   init(within span: Nanoseconds, interval: Nanoseconds?) {
     (self.span, failover) = (span, span / Self.failoverDivisors.shortest)
+    timeout = span / Self.timeoutDivisors.first
     let operations: Nanoseconds = (interval ?? Self.assumedInterval) * Self.briefOperations
     brief = min(Self.briefBase + operations, span / Self.briefDivisor)
   }
@@ -85,6 +94,7 @@ struct WaitLimits {
     case .veryBrief: dice.next().between(brief / 4, brief)
     case .long: min(failover / 2, span / Self.longDivisor)
     case .failover: failover
+    case .timeout: dice.next().between(timeout / 4, timeout * 3 / 2)
     case .service: span / Self.serviceDivisor
     case .longLease:
       dice.next().between(
@@ -95,10 +105,17 @@ struct WaitLimits {
     }
   }
 
+  func lengthOfStrike(by dice: Dice) -> Nanoseconds {
+    dice.next().between(timeout, timeout * Self.timeoutsOfStrike)
+  }
+
   /// Adapts the limit for failovers to how long one took; `length` is nil if none came in time.
   ///
   /// The limit becomes twice the observed length, but shrinks by a third at most. After a miss it grows by half.
   mutating func learn(failover length: Nanoseconds?) {
+    if let length, length > span / Self.timeoutDivisors.shortest {
+      timeout = (timeout * 2 + min(length, span / Self.timeoutDivisors.longest)) / 3
+    }
     misses = length == nil ? misses + 1 : 0
     let next: Nanoseconds =
       length.map { max($0 * 2, failover * 2 / 3) }

@@ -43,12 +43,16 @@ protocol Client: AnyObject {
   func timerFired(_ timer: NodeTimer, with effects: inout Effects<Frame>)
   /// Sees what its node sends and receives, and whether that has written to its disk.
   func observe(_ segments: [Segment], hasWritten: Bool)
+  /// Learns that a node has sent data to its own, before the step that reads it.
+  func noteData(from sender: HostedNode)
   /// Acts after a step; returns true if its program has new input, and must run again at once.
   func act(with effects: inout Effects<Frame>) -> Bool
 }
 
 extension Client {
   var hasStandIn: Bool { false }
+
+  func noteData(from sender: HostedNode) {}
 
   func faultWillStrike() {}
 

@@ -42,6 +42,7 @@ final class Cluster {
   private var alerted: [NodeID] = []
   /// Nil unless a nemesis watches the run.
   var monitor: ClusterMonitor?
+  private(set) lazy var invariants: InvariantWatch = InvariantWatch(in: self)
 
   init(_ options: ServerOptions, seed: UInt64, bootSeed: UInt64, in context: RunContext) {
     self.context = context

@@ -103,6 +103,7 @@ final class Steerer {
     if heal.update(isInEffect: state.hasHealed) {
       orders += options.cluster.clients.map { .alert($0) }
     }
+    cluster.invariants.probes.follow(activeFaults: state.active)
     orders += cluster.takeAlerts().map { .alert($0) }
     if state.isChaosOver { cluster.monitor = nil }
     cluster.aftermath.follow(state)

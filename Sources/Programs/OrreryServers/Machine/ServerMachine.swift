@@ -1,3 +1,4 @@
+import OrreryTCP
 import Determinism
 import Histories
 import OrreryCapture
@@ -57,6 +58,7 @@ struct ServerMachine: StateMachine {
 
   mutating func receive(_ frame: Frame, from sender: NodeID, _ effects: inout Effects<Frame>) {
     node.client?.observe([frame.segment], hasWritten: false)
+    if !frame.segment.payload.isEmpty { node.client?.noteData(from: cluster[sender]) }
     cluster.monitor?.see(frame.segment, from: sender, at: node)
     node.host.receive(frame.segment, at: cluster.programTime(effects.now))
     run(with: &effects)
@@ -100,10 +102,12 @@ struct ServerMachine: StateMachine {
       let activity: NodeRunner.Activity = session.runner.run(
         node, at: now, wallClock: cluster.programTime(effects.wallClock))
       session.takeNetworkStrikes(of: node)
-      if !node.isClient { show(activity, hasRecovered: !wasReady && node.state == .ready) }
+      if !node.isClient { show(activity, hasRecovered: !wasReady && node.state == .ready, at: now) }
       cluster.monitor?.activityMonitor?.see(activity, of: node)
       carryOut(activity, at: now, with: &effects)
+      let hadAlerts: Bool = cluster.hasAlerts
       let goesOn: Bool = node.client?.act(with: &effects) == true
+      if cluster.hasAlerts, !hadAlerts { effects.mark("of a request") }
       cluster.endSharedStart(after: activity.step)
       if cluster.ending == .frozen { return effects.endRun() }
       guard goesOn else { break }
@@ -112,11 +116,11 @@ struct ServerMachine: StateMachine {
   }
 
   /// Shows a step of a server to the nemesis, and to what paces the clients.
-  private func show(_ activity: NodeRunner.Activity, hasRecovered: Bool) {
+  private func show(_ activity: NodeRunner.Activity, hasRecovered: Bool, at now: Int64) {
     guard cluster.monitor != nil || cluster.pacer != nil else { return }
     let isElected: Bool =
       node.program.leaderLine.map { text in activity.lines.contains { $0.has(text) } } ?? false
-    cluster.monitor?.see(activity, ofServer: node, isElected: isElected)
+    cluster.monitor?.see(activity, ofServer: node, isElected: isElected, at: now)
     if hasRecovered || isElected { cluster.pacer?.noteChange() }
   }
 

@@ -42,6 +42,9 @@ struct NodeRunner {
     if node.lives == 1, node.state.isStarting, !node.isClient { node.callsOfStart += step.calls }
     var activity: Activity = Activity(step: hostStep, lines: step.errors.map(\.text))
     let nextCheck: Int64? = followStart(of: node, in: &activity, at: now)
+    let nextProbe: Int64? =
+      node.isClient
+      ? nil : cluster.invariants.follow(hostStep, lines: &activity.lines, of: node, at: now)
     verdicts.note(refused: step.refusedCalls, to: node, at: now)
     node.client?.read(step, lines: &activity.lines, at: now)
     cluster.log.add(hostStep, lines: activity.lines, of: node, at: now)
@@ -61,7 +64,9 @@ struct NodeRunner {
     let test: Int64? =
       node.client?.follow(step, at: now) ?? node.composer?.follow(step, of: node, at: now)
     let start: Int64? = node.nextStartCheck(after: now)
-    let wakes: [Int64?] = [step.wake, start, nextCheck, nextLook, test, restart, rollout, change]
+    let wakes: [Int64?] = [
+      step.wake, start, nextCheck, nextProbe, nextLook, test, restart, rollout, change,
+    ]
     activity.wake = node.faults.strike(at: now, wake: wakes.lazy.compactMap { $0 }.min())
     return activity
   }

@@ -59,6 +59,7 @@ struct ServerProgram: Hashable, Sendable {
   var functionMarks: [BreakpointPlan.Mark] = []
   /// The text of the log line by which a node becomes the leader of its role.
   var leaderLine: String?
+  var invariants: RoleInvariants = RoleInvariants()
   var actions: RoleActions = RoleActions()
   var service: OutsideService?
 
@@ -82,6 +83,7 @@ struct ServerProgram: Hashable, Sendable {
   var sources: [String] { files + layout.placements.filter { $0.content == nil }.map(\.source) }
   var commands: [[String]] {
     [command] + [upgrade, setup, image == nil ? readiness.command : nil].compactMap(\.self)
+      + invariants.commands
   }
 
   /// Reads the keys that servers and clients share; a command of Orrery's own, or a test runner, needs no image.
@@ -150,6 +152,7 @@ struct ServerProgram: Hashable, Sendable {
     isPreempted = preemption != .exempt
     grace = try section.optional("stop_grace")?.duration()
     leaderLine = try section.optional("leader")?.text()
+    invariants = try section.optional("invariants")?.object(RoleInvariants.init) ?? invariants
     actions = try RoleActions(&section, of: nodes)
     published =
       try section.optional("publish")?.list { (port) throws(ScenarioError) in

@@ -82,6 +82,7 @@ package struct VariedMachine: Sendable {
       drawn.append((variation, words))
     }
     conditions.dateShift = conditions.dateShift + choice.clockOffset
+    conditions.uptimeShift = conditions.uptimeShift + choice.clockOffset
     conditions.suiteFolder = String(SuitePlan.folder.dropFirst(NodePaths.output.count + 1))
     conditions.suiteFiles = suite.files.map { MachineConditions.File(name: $0.name, text: $0.text) }
   }
@@ -161,6 +162,9 @@ package struct VariedMachine: Sendable {
     }
     let (time, edge): (Nanoseconds, String?) = CalendarEdges.timeOfDay(turn: turn, by: draw)
     conditions.dateShift = conditions.dateShift + time
+    // Whole seconds leave the rounding of timers as it is.
+    conditions.uptimeShift = .seconds(
+      Int64(draw.purpose(2).below(UInt64(CalendarTime.secondsPerDay))))
     return "the clock starts at \(start.description.suffix(9).dropLast()) UTC"
       + (edge.map { " (\($0))" } ?? "")
   }

@@ -67,6 +67,7 @@ struct ServerRules: Invariants {
 
   var caveats: Caveats {
     var caveats: Caveats = session.verdicts.caveats
+    caveats.claims = cluster.invariants.claims + caveats.claims
     let clients: any ClientGroup = session.clients
     let absent: [ServerRule] =
       clients.absentRules + (cluster.options.checker == nil ? [.history] : [])

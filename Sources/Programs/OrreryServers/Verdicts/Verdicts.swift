@@ -121,8 +121,10 @@ final class Verdicts {
   func alsoFail(
     _ rule: ServerRule, with symptom: Symptom, at node: HostedNode, quoting log: LogQuote? = nil
   ) {
-    claims.append(Caveats.Claim(violation(of: rule, with: symptom, at: node, log: log)))
+    alsoFail(violation(of: rule, with: symptom, at: node, log: log))
   }
+
+  func alsoFail(_ violation: InvariantViolation) { claims.append(Caveats.Claim(violation)) }
 
   /// Hides secrets in a clause; a hint may quote a command in which variables have been replaced.
   private func masking(_ text: String) -> String { options.plan.secrets.withoutWords.masking(text) }
@@ -168,7 +170,12 @@ final class Verdicts {
   func withdrawEvidence(of rule: ServerRule) { counts[rule] = 0 }
 
   func leaveUndecided(_ rule: ServerRule, because reason: String) {
-    claims.append(Caveats.Claim(rule.rule.slug, kind: .undecided(masking(reason))))
+    leaveUndecided(rule.rule.slug, because: reason)
+  }
+
+  func leaveUndecided(_ property: String, because reason: String) {
+    let claim: Caveats.Claim = Caveats.Claim(property, kind: .undecided(masking(reason)))
+    if !claims.contains(claim) { claims.append(claim) }
   }
 
   func doubtAssertions(because reason: String) { assertions.doubt = assertions.doubt ?? reason }

@@ -54,7 +54,8 @@ final class SimulatedKernel {
     (self.host, randomness) = (host, ProgramRandomness(seed: seed, sources: host?.randomSources))
     isSetup = launch.isSetup
     clock = VirtualClock(
-      randomness: randomness, epoch: host?.plan.epoch ?? CalendarTime.usual.nanoseconds)
+      randomness: randomness, epoch: host?.plan.epoch ?? CalendarTime.usual.nanoseconds,
+      uptimeShift: host?.plan.conditions?.uptimeShift ?? .zero)
     memory = MemoryAccount(limits: launch.limits)
     streams = try Streams(limits: launch.limits)
     let outputs: [Inode] =

@@ -31,8 +31,10 @@ final class VirtualClock {
 
   /// What the wall clock shows when a run starts, in nanoseconds since 1970.
   let epoch: RawInstant
-  /// What the monotonic clock shows when a run starts; it is not zero, which some runtimes take for "unset".
-  private static let uptime: Nanoseconds = .seconds(1_000)
+  /// What the monotonic clock shows when a run starts.
+  private let uptime: Nanoseconds
+  /// The uptime without variations; it is not zero, which some runtimes take for "unset".
+  private static let usualUptime: Nanoseconds = .seconds(1_000)
   /// The virtual time that every trapped call takes, so that a loop which waits for the clock comes to an end.
   private static let callCost: Nanoseconds = Nanoseconds(200)
   /// How many polls (clock readings or yields) take no time after the clock is stopped.
@@ -80,8 +82,8 @@ final class VirtualClock {
   /// The descriptors that the program has tried since its polls began to find nothing ready.
   private var emptyFiles: Set<Int32> = []
 
-  init(randomness: ProgramRandomness, epoch: RawInstant) {
-    (self.randomness, self.epoch) = (randomness, epoch)
+  init(randomness: ProgramRandomness, epoch: RawInstant, uptimeShift: Nanoseconds = .zero) {
+    (self.randomness, self.epoch, uptime) = (randomness, epoch, Self.usualUptime + uptimeShift)
   }
 
   var isFarAhead: Bool { now - world > Self.computingLead }
@@ -163,10 +165,15 @@ final class VirtualClock {
     return emptyPolls > Self.mostEmptyPolls ? Self.dozingTime : timeout
   }
 
+  /// The processor's time-stamp counter.
+  ///
+  /// It ignores a varied uptime: Go mixes it into its hash seeds, and those are a variation of their own.
+  var timeStamp: RawInstant { (now + Self.usualUptime).raw }
+
   /// What a program reads from one of its clocks now, in nanoseconds.
   func reading(of kind: Kind) -> RawInstant {
     switch kind {
-    case .monotonic: (now + Self.uptime).raw
+    case .monotonic: (now + uptime).raw
     case .wall: epoch + now.raw + wallOffset.count
     case .processor: processorTime.count
     }

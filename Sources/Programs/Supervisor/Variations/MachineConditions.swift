@@ -29,6 +29,8 @@ package struct MachineConditions: Hashable, Sendable {
   package var steadySources: [Variation] = []
   /// How much later than usual the wall clock starts.
   package var dateShift: Nanoseconds = .zero
+  /// How much later than usual the monotonic clock starts; Java seeds its generators from that clock.
+  package var uptimeShift: Nanoseconds = .zero
   /// The value of `TZ`; nil for UTC.
   package var timeZone: String?
   /// The number of processors of each node that has no number of its own; nil for the usual one.

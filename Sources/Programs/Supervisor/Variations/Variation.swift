@@ -40,7 +40,7 @@ package struct VariationChoice: Hashable, Sendable {
   package var stalls: [FixedStall]?
   /// Whether a seed may stall tests for longer than the usual budget.
   package var allowsOverload: Bool = true
-  /// How much later the wall clock starts, which tells whether a failure depends on its last digits.
+  /// How much later the clocks start, which tells whether a failure depends on their last digits.
   package var clockOffset: Nanoseconds = .zero
   /// The tests that run, as `--select` spells them; empty for all.
   package var tests: [String] = []

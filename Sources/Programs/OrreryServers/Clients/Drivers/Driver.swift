@@ -19,6 +19,8 @@ final class Driver: Client {
   let status: String = "yet to answer init"
   let repliesOnStdout: Bool = true
   var visit: Visit?
+  /// Whether its answer to `init` has said that it can read the local state of a server.
+  private(set) var offersLocalReads: Bool = false
   private unowned let pool: DriverPool
   private let cluster: Cluster
   private let watch: HangWatch
@@ -124,6 +126,7 @@ final class Driver: Client {
       process.reply = process.reply ?? body.masking(hidden, except: ["type"])
     case .reply(let body) where body["type"]?.string == "init_ok":
       process.becomeIdle()
+      offersLocalReads = body[ReplicaComparison.request]?.line == "true"
       guard node.state.isStarting else { return }
       node.becomeReady()
       cluster.verdicts.refusals.noteSuccess(of: node.id)
@@ -195,6 +198,10 @@ final class Driver: Client {
     if hasWritten { self.hasWritten = true }
   }
 
+  func noteData(from sender: HostedNode) {
+    if sender.role == worker.server.role { worker.responder = sender.id }
+  }
+
   func act(with effects: inout Effects<Frame>) -> Bool {
     guard !isAskedForTraceback, !node.pause.isInEffect else { return false }
     if visit?.act(with: &effects) == true { return true }
@@ -219,11 +226,21 @@ final class Driver: Client {
       worker.startOver(with: &effects)
       return true
     }
-    guard !process.isStarting, let body = worker.nextMessage(with: &effects) else { return false }
+    return giveWork(to: process, with: &effects)
+  }
+
+  /// Sends a process the worker's next request, or else a local read; false if there is none.
+  private func giveWork(to process: DriverProcess, with effects: inout Effects<Frame>) -> Bool {
+    guard process.request == nil else { return false }
+    let own: JSON? = worker.nextMessage(with: &effects)
+    let comparison: ReplicaComparison? = pool.comparison?.driver === self ? pool.comparison : nil
+    guard let body = own ?? comparison?.nextRequest(at: effects.now) else { return false }
     messageID += 1
     process.link.send(body, numbered: messageID)
-    process.request = body["type"]?.string ?? ""
-    process.askedAt = effects.now
+    (process.request, process.askedAt, worker.responder) = (
+      body["type"]?.string ?? "", effects.now, nil
+    )
+    guard own != nil else { return true }
     pending = process
     effects.setTimer(NodeTimer.timeout, after: pool.workload.timeout)
     return true
@@ -241,6 +258,8 @@ final class Driver: Client {
     if process === pending {
       pending = nil
       worker.accept(reply, with: &effects)
+    } else if request == ReplicaComparison.request {
+      pool.comparison?.accept(reply, from: worker.responder, at: effects.now)
     } else if lateness != nil {
       // The history says that the outcome is unknown, which allows for an effect at any later time.
       effects.note("the driver of \(node.id) answers its overdue \(request)")

@@ -18,6 +18,8 @@ final class DriverPool: ClientGroup {
   var dequeues: DequeueBudget
   let finalRule: ServerRule = .servesAgain
   let absentRules: [ServerRule] = [.testPasses]
+  /// Nil until the final reads are over, and if no driver offers local reads.
+  private(set) var comparison: ReplicaComparison?
   private var all: [Driver] = []
   private var sizes: ValueSizes
   private lazy var finalReads: FinalReads = FinalReads(of: self)
@@ -45,6 +47,10 @@ final class DriverPool: ClientGroup {
   /// Those that no fault has taken for good.
   var drivers: [Driver] { all.filter { !$0.node.isGone } }
   var workers: [Worker] { drivers.map { $0.worker } }
+  /// The members of the role that the clients use, unless a fault has taken them for good.
+  var replicas: [HostedNode] {
+    cluster.members(ofRole: options.role(of: options.servers[0])).filter { !$0.isGone }
+  }
   var hasSucceeded: Bool? { progress.figures.successes > 0 }
 
   var outage: ClientOutage? {
@@ -125,9 +131,11 @@ final class DriverPool: ClientGroup {
     worker.leaveIfDone(at: now)
     let areAllRead: Bool = finalReads.advance(as: worker, with: &effects)
     let areDone: Bool = workers.allSatisfy { $0.isDone }
+    let isFinished: Bool = areDone && areAllRead && cluster.lateServer == nil
+    guard compareReplicas(as: worker, mayBegin: isFinished, with: &effects) else { return }
     let isLate: Bool =
       now - options.end >= max(progress.postponement + cluster.overrun, delay) + options.patience
-    guard isLate || areDone && areAllRead && cluster.lateServer == nil else { return }
+    guard isLate || isFinished, cluster.invariants.probes.close() else { return }
     if let jobs, areDone, cluster.lateServer == nil || jobs.isAwaited {
       // Clocks differ, so one client keeps the time.
       guard worker === workers.first,
@@ -135,6 +143,25 @@ final class DriverPool: ClientGroup {
       else { return }
     }
     end(as: worker, with: &effects)
+  }
+
+  /// Begins or follows the comparison of the replicas; false while the run has to wait for that.
+  private func compareReplicas(
+    as worker: Worker, mayBegin: Bool, with effects: inout Effects<Frame>
+  ) -> Bool {
+    // A replica may refuse damaged files, and the others may then lack a quorum.
+    if comparison == nil, mayBegin, cluster.verdicts.waiver == nil,
+      let driver = drivers.first(where: { $0.offersLocalReads && $0.node.state == .ready }),
+      case let servers = replicas.filter({ $0.state == .ready }), servers.count > 1
+    {
+      // Clocks differ, so one client keeps the time.
+      guard driver.worker === worker else { return false }
+      effects.note("\(driver.node.id) compares the local state of the replicas")
+      comparison = ReplicaComparison(
+        of: servers.map(\.id), by: driver, in: cluster, at: effects.now)
+    }
+    if comparison?.driver.worker === worker { comparison?.finishIfDue(at: effects.now) }
+    return comparison?.isOver ?? true
   }
 
   private func end(as worker: Worker, with effects: inout Effects<Frame>) {
@@ -157,6 +184,12 @@ final class DriverPool: ClientGroup {
 
   func addFigures(to caveats: inout Caveats) {
     caveats.metrics = [progress.figures.successRate]
+    if all.contains(where: \.offersLocalReads), options.servers.count > 1 {
+      let claim: Caveats.Claim = Caveats.Claim(
+        ReplicaComparison.rule.slug, kind: .owed(max(0, (comparison?.agreeing.count ?? 0) - 1)))
+      // A doubt or a violation comes later, and takes its place.
+      caveats.claims.insert(claim, at: 0)
+    }
     var troubles: ClientTroubles = progress.troubles
     troubles.neverSucceeded = all.filter(\.worker.hasOnlyFailed).map { "\($0.node.id)" }
     let unread: [HostedNode] =

@@ -18,13 +18,18 @@ final class FinalReads {
   private var cluster: Cluster { pool.cluster }
   private var options: ServerOptions { cluster.options }
 
-  /// The servers that clients may use, and that have not answered all final reads.
+  /// The servers that clients may use, and that have not answered all final reads, nor hold the same as one that has.
   var unread: [HostedNode] {
     guard pool.workload.workload.readsEveryServer else { return [] }
-    return cluster.members(ofRole: options.role(of: options.servers[0])).filter { server in
-      !server.isGone && !pool.workers.contains { $0.server === server && $0.hasReadAll }
-        && !visits.contains { $0.server === server && $0.hasReadAll }
-    }
+    var read: [NodeID] =
+      pool.workers.filter(\.hasReadAll).compactMap {
+        $0.sources.server(assigned: $0.server, in: cluster)
+      }
+      + visits.filter(\.hasReadAll).compactMap {
+        $0.sources.server(assigned: $0.server, in: cluster)
+      }
+    if let equal = pool.comparison?.agreeing, equal.contains(where: read.contains) { read += equal }
+    return pool.replicas.filter { !read.contains($0.id) }
   }
 
   /// Each worker polls this after the quiet phase; true once nothing is left to read.

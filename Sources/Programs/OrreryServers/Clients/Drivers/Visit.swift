@@ -14,6 +14,7 @@ final class Visit {
 
   let server: HostedNode
   private(set) var hasReadAll: Bool = false
+  private(set) var sources: ReadSources = ReadSources()
   private unowned let pool: DriverPool
   private let worker: Worker
   private let deadline: LocalTime
@@ -77,7 +78,7 @@ final class Visit {
       return false
     }
     guard process.request == nil, effects.now >= retryTime else { return false }
-    (request, process.request) = (next, next.function)
+    (request, process.request, worker.responder) = (next, next.function, nil)
     process.link.send(body, numbered: messageID)
     return true
   }
@@ -93,11 +94,12 @@ final class Visit {
       return retryTime = effects.now + NodeTimer.pollInterval
     }
     answers += 1
+    sources.add(worker.responder)
     let operation: OperationID = effects.invoke(
       Invocation(
         process: worker.process, function: request.function, key: request.key, input: request.input)
     )
-    effects.note("\(worker.node.id) has this answer from \(server.id)")
+    effects.note("\(worker.node.id) has this answer from \(worker.responder ?? server.id)")
     effects.complete(operation, as: .ok(value))
   }
 

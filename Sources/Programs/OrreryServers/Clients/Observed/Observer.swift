@@ -85,7 +85,9 @@ final class Observer: ClientGroup {
     recoveryStart = start
     let deadline: LocalTime = start + workload.deadline
     let end: LocalTime = max(deadline + workload.finalWatch, options.end)
-    guard now >= end, cluster.lateServer == nil || now - end >= options.patience else { return }
+    guard now >= end, cluster.lateServer == nil || now - end >= options.patience,
+      cluster.invariants.probes.close()
+    else { return }
     cluster.judgeLateServer(until: options.deadlineWords)
     let excuse: String? =
       cluster.excuseForSilence ?? (isResting ? "a wall clock has yet to catch up" : nil)

@@ -60,7 +60,7 @@ final class TestGroup: ClientGroup {
   }
 
   func endIfDone(as test: some TestClient, with effects: inout Effects<Frame>) {
-    guard isDone else { return }
+    guard isDone, verdicts.failure != nil || cluster.invariants.probes.close() else { return }
     if verdicts.failure == nil { judgeRecordedHistory() }
     if let heal = test.deadline.healTime(at: effects.now),
       effects.now - max(heal, cluster.endOfStops, cluster.aftermath.end) >= options.patience

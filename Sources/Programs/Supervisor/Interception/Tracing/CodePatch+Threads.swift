@@ -43,7 +43,7 @@ extension TracedThread {
     switch query {
     case .counter:
       // Programs calibrate by a reading of the clock and this one, so the varying charge must not come between them.
-      registers.readTimeStamp(Int(kernel.clock.reading(of: .monotonic)), by: read)
+      registers.readTimeStamp(Int(kernel.clock.timeStamp), by: read)
       chargeWithinTurn(by: kernel.clock, isPolling: true)
     case .identity:
       let machine: Machine = Machine(of: kernel.host)

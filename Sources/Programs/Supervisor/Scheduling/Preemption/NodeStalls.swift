@@ -29,6 +29,8 @@ final class NodeStalls {
   private let hasVariations: Bool
   /// The lengths of the stalls that the scenario lists, by their keys; nil if it leaves them to the seed.
   private let fixed: [UInt64: RawDuration]?
+  /// When the last stall that was granted is over.
+  private(set) var lastEnd: ProgramInstant = .distantPast
   var search: SiteSearch
   private var policy: StallPolicy
   private var slowness: Slowness?
@@ -228,6 +230,7 @@ final class NodeStalls {
       $0[key].map { Nanoseconds($0) }
     }
     guard let length = given ?? wanted else { return nil }
+    lastEnd = max(lastEnd, kernel.clock.now + length)
     if !isTick { tests?.noteStall(in: kernel) }
     let location: String = location()
     kernel.log?.notePreemption(

@@ -19,8 +19,12 @@ struct CauseSearch {
   private static let expectedFailures: Int = 3
   /// The most such seeds, for a rare failure.
   private static let mostResamples: Int = 24
-  /// A shift of the wall clock that no deadline notices, and that gives a generator seeded from it other numbers.
+  /// A shift of the clocks that no deadline notices, and that gives a generator seeded from them other numbers.
   private static let nudge: Nanoseconds = .microseconds(1)
+  /// A failure in more than one run of so many gets a second nudge, since other numbers may well fail too.
+  private static let frequentOneIn: Int = 8
+  /// For so many seconds before midnight, a failure that goes with a later clock may be about the change of date.
+  private static let secondsBeforeMidnight: Int = 60
   /// The variations in the order in which they are left out; of two that are each enough, the later one stays.
   static let suspects: [Variation] = [
     .speed, .fileTimes, .shortTransfers, .ports, .processors, .packages, .timeOfDay, .timeZone,
@@ -40,7 +44,7 @@ struct CauseSearch {
   let passing: [UInt64]
   /// Whether the failure has gone when its run was repeated without stalls.
   var needsStalls: Bool = false
-  /// Whether the run is another if the wall clock starts a microsecond later.
+  /// Whether the run is another if the clocks start a microsecond later.
   var isSeededFromClock: Bool = false
   /// The number of seeds that may still test whether chance alone is the cause.
   private var resamples: Int
@@ -97,9 +101,13 @@ struct CauseSearch {
   /// Makes the run quick to replay, and says what the search has shown.
   private mutating func conclude() -> FailureCause {
     let isFinished: Bool = !lab.reruns.isExhausted
-    // Random numbers may also fail after the first nudge, so a time of day is blamed only after a second.
+    // Random numbers may also fail after a nudge, so a time of day is blamed only after one more.
     if !isSeededFromClock, trial.choice.varied == [.timeOfDay], stalls.isEmpty {
-      isSeededFromClock = passes(ifClockIsAhead: Self.nudge * 2)
+      let time: Int = lab.machine(of: trial).start.seconds % CalendarTime.secondsPerDay
+      // A generator may take only the seconds; but just before midnight, one second more is another day.
+      let isClear: Bool = time < CalendarTime.secondsPerDay - Self.secondsBeforeMidnight
+      let offsets: [Nanoseconds] = [Self.nudge * 3] + (isClear ? [.seconds(1), .seconds(2)] : [])
+      isSeededFromClock = offsets.contains(where: passes)
     }
     selectTest()
     attempt { $0.choice.varied.removeAll { $0 == .focus } }
@@ -200,7 +208,10 @@ struct CauseSearch {
     reduce(variationsWhere: \.isRandomSource)
   }
 
-  var dependsOnLastDigitsOfClock: Bool { passes(ifClockIsAhead: Self.nudge) }
+  var dependsOnLastDigitsOfClock: Bool {
+    passes(ifClockIsAhead: Self.nudge)
+      || failing.count * Self.frequentOneIn > lab.runs && passes(ifClockIsAhead: Self.nudge * 2)
+  }
 
   private func passes(ifClockIsAhead offset: Nanoseconds) -> Bool {
     var nudged: Trial = trial
@@ -224,7 +235,13 @@ struct CauseSearch {
     let chance: [Variation] = [.hashSeeds, .randomBytes] + (hasStalls ? [.timeOfDay] : [])
     if hasStalls || varied.count > 1, varied.contains(where: chance.contains) {
       resample(chance.filter(varied.contains))
-    } else if !hasStalls, !varied.isEmpty, !varied.contains(where: common.contains) {
+    } else if hasStalls {
+      // The failure may have outlived the removal of those sources by chance.
+      var other: Trial = trial
+      let sources: [Variation] = [.hashSeeds, .randomBytes].filter(common.contains)
+      other.choice.varied = Variation.allCases.filter((varied + sources).contains)
+      if shows(other) == false { resample(sources) }
+    } else if !varied.isEmpty, !varied.contains(where: common.contains) {
       resample(chance.filter(common.contains))
     }
   }
@@ -245,7 +262,8 @@ struct CauseSearch {
         ($0.seed, $0.choice.varied, $0.choice.stalls, $0.choice.tests) = (seed, sources, [], tests)
       }
     }
-    if isEnough { reduce { _ in true } }
+    // The usual numbers may fail too, and that would not make them any less the cause.
+    if isEnough, sources.count > 1 { reduce { _ in true } }
     return isEnough
   }
 }
