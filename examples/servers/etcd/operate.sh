@@ -33,8 +33,12 @@ hash)
   # The gateway of 3.4 lacks this request, so it is sent as a peer would send it.
   exec 3<>"/dev/tcp/$host/2380"
   printf 'GET /members/hashkv HTTP/1.0\r\nContent-Length: 2\r\n\r\n{}' >&3
-  read -r -d '' -N 4096 reply <&3 || true
-  echo "${reply##*$'\r\n'}"
+  # That port may keep the connection open for seconds, so only the body's length tells where it ends.
+  while read -r header value <&3 && [[ $header != $'\r' ]]; do
+    if [[ $header == Content-Length: ]]; then length=${value%$'\r'}; fi
+  done
+  read -r -N "$length" reply <&3
+  echo "$reply"
   ;;
 transfer)
   # Only the leader takes this request.
