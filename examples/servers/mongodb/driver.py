@@ -46,4 +46,11 @@ def perform(request: Body) -> Body:
         return {"value": [document["_id"] for document in client.app.elements.find({}, ["_id"])]}
 
 
-serve(perform, start=start)
+def local_read(server: str) -> list[int]:
+    """The elements of one member, which may be a secondary."""
+    own: Any = pymongo.MongoClient(server, directConnection=True, serverSelectionTimeoutMS=1000, socketTimeoutMS=1500)
+    with own, errors_as(CRASH, pymongo.errors.PyMongoError):
+        return sorted(document["_id"] for document in own.app.elements.find({}, ["_id"]))
+
+
+serve(perform, start=start, local_read=local_read)

@@ -48,9 +48,21 @@ def answer(request: Body) -> Body:
             return perform(request)
 
 
+def local_read(server: str) -> list[str]:
+    """The znodes of one server, which answers a read without `sync` from its own tree."""
+    own = KazooClient(server, timeout=4)
+    try:
+        with errors_as(CRASH, *FAILURES):
+            own.start(timeout=2)
+            return sorted(own.get_children_async("/").get(timeout=2))
+    finally:
+        own.stop()
+        own.close()
+
+
 def start() -> None:
     with errors_as(CRASH, *FAILURES):
         client.start(timeout=60)
 
 
-serve(answer, start=start)
+serve(answer, start=start, local_read=local_read)
