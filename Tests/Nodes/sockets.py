@@ -199,6 +199,21 @@ def epoll_interests():
 
 
 @probe
+def epoll_reports_in_the_order_of_adding():
+    pairs, epoll = [pair() for _ in range(4)], select.epoll()
+    numbers = [b.fileno() for _, b in pairs]
+    for a, _ in pairs:
+        a.send(b"x")
+    time.sleep(0.02)
+    epoll.register(numbers[1], select.EPOLLPRI)
+    for place in 2, 0, 3:
+        epoll.register(numbers[place], select.EPOLLIN)
+    for place in 1, 2:
+        epoll.modify(numbers[place], select.EPOLLIN)
+    return [numbers.index(number) for number, _ in epoll.poll(0)]
+
+
+@probe
 def last_descriptor_closes():
     a, b = pair()
     copy = b.dup()

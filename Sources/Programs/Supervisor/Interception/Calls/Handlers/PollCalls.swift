@@ -122,7 +122,7 @@ struct PollCalls: CallHandler {
       return .answer(0)
     }
     guard let event = thread.read(event) else { return .failure(EFAULT) }
-    epoll.interests[number] = EpollFile.Interest(source: source, event: event)
+    epoll.watch(source, as: number, for: event)
     kernel.scheduler.noteChange()
     return .answer(0)
   }

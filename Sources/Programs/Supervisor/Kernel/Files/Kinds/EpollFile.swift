@@ -47,6 +47,8 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
     /// each change once.
     var seen: Int?
     var isArmed: Bool = true
+    /// Its place in the ready list, if `epoll_ctl` has found it ready and `epoll_wait` has yet to report it.
+    var arrival: Int?
 
     func edges(of socket: Socket) -> Int {
       socket.edges(for: Int32(truncatingIfNeeded: event.mask))
@@ -61,6 +63,7 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
   /// The descriptor that `epoll_wait` reported last; the next report begins after it, so that a small buffer starves
   /// none.
   private var lastReported: Int32 = -1
+  private var arrivals: Int = 0
 
   init(_ copy: Descriptor) {
     self.copy = copy
@@ -76,6 +79,20 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
     interests.values.compactMap { $0.source.object as? EpollFile }.contains {
       $0 === other || $0.watches(other)
     }
+  }
+
+  /// Adds or changes an interest; one that this makes ready joins the end of the ready list, as on Linux.
+  ///
+  /// A rate limiter relies on that when it adds its connections in a random order, to be fair to all.
+  func watch(_ source: Source, as number: Int32, for event: EpollEvent) {
+    var interest: Interest = Interest(source: source, event: event)
+    if let old = interests[number], old.source.object === source.object, pending(old) != 0 {
+      interest.arrival = old.arrival
+    } else if pending(interest) != 0 {
+      arrivals += 1
+      interest.arrival = arrivals
+    }
+    interests[number] = interest
   }
 
   private func pending(_ interest: Interest) -> UInt32 {
@@ -97,6 +114,7 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
     if let start = ordered.firstIndex(where: { $0 > lastReported }), start > 0 {
       ordered = Array(ordered[start...] + ordered[..<start])
     }
+    ordered.sort { interests[existing: $0].arrival ?? 0 < interests[existing: $1].arrival ?? 0 }
     // The kernel's come first: they are few, such as the pipe that wakes an event loop.
     var found = [EpollEvent](unsafeUninitializedCapacity: min(limit, 64)) { buffer, count in
       let address = Int(bitPattern: buffer.baseAddress)
@@ -107,6 +125,7 @@ final class EpollFile: SimulatedFile, @unchecked Sendable {
       found.append(EpollEvent(mask: pending(interest), data: interest.event.data))
       if case .socket(let socket) = interest.source { interest.seen = interest.edges(of: socket) }
       interest.isArmed = interest.event.mask & Self.oneShot == 0
+      interest.arrival = nil
       interests[number] = interest
       lastReported = number
     }
