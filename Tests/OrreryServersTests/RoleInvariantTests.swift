@@ -23,10 +23,20 @@ import Testing
     #expect(LinePattern(pattern).match(in: Array(line.utf8))?.captures == captures)
   }
 
-  @Test func aMatchQuotesOnlyWhatThePatternCovers() {
-    let line = Array("12:00 INFO voted for n2 [log 7] at term 3 (again)".utf8)
-    #expect(
-      LinePattern("voted * term {term}").match(in: line)?.text == "voted for n2 [log 7] at term 3")
+  @Test func aMatchHasTheRangeThatThePatternCovers() {
+    let line = Array("INFO voted for n2 [log 7] at term 3 (again)".utf8)
+    #expect(LinePattern("voted * term {term}").match(in: line)?.range == 5..<35)
+  }
+
+  @Test(arguments: [
+    ("12:01 a1f3 leads at term 2", "12:07 b7c9 leads at term 2", true),
+    ("orders: leads at term 2", "users: leads at term 2", false),
+    ("[region 5] leads at term 2", "[region 6] leads at term 2", false),
+    ("leads at term 2 shard_id=5", "leads at term 2 shard_id=6", false),
+    ("group5 leads at term 2", "group6 leads at term 2", false),
+  ])
+  func replicaGroupsHaveTermsOfTheirOwn(one: String, other: String, areRivals: Bool) throws {
+    #expect((try #require(LeaderTerm(in: one)).key == LeaderTerm(in: other)?.key) == areRivals)
   }
 
   @Test func anOverlongWordIsNoCapture() {
@@ -42,7 +52,7 @@ import Testing
       ("leads in the background 5 s", nil), ("term ended", nil),
     ] as [(String, String?)])
   func onlyANamedNumberIsATerm(line: String, term: String?) {
-    #expect(LeaderTerm.term(in: line) == term)
+    #expect(LeaderTerm(in: line)?.numbers.joined(separator: " ") == term)
   }
 
   @Test(

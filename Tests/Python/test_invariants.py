@@ -5,7 +5,7 @@ import pytest
 
 PRELUDE = """
 import os, socket, time
-node, life = os.environ["ORRERY_NODE"], len(os.listdir("."))
+node, life = os.environ["ORRERY_NODE"], sum(name.startswith("life") for name in os.listdir("."))
 open(f"life{life}", "w").close()
 os.fsync(os.open(".", os.O_RDONLY))
 def say(text): print(text, flush=True)
@@ -146,3 +146,28 @@ def test_a_wrong_rule_is_refused_with_its_place(lab, rule, words):
     write(lab, "", invariants={"rule": rule})
     output = lab.orrery("run s.json5 --allow-scenario", 65)
     assert words in output and "s.json5:1:" in output
+
+
+def test_a_cut_off_line_is_no_statement(lab):
+    write(lab, 'started(); say("term 15"); send(); time.sleep(0.1); os.write(2, b"term 1"); os._exit(1)',
+          restart=True, invariants={"rule": TERM})
+    assert properties(lab)["rule"]["checked"] >= 4
+
+
+def test_the_output_of_a_command_is_not_the_log(lab):
+    status = {"command": ["/bin/echo", "leading at term 4"], "output": "term {term}", "never_decreases": "term"}
+    write(lab, 'if node == "n1": say("leading at term 4")\nstarted()', PAUSE, leader="leading",
+          invariants={"status": status})
+    assert properties(lab)["one-leader-per-term"]["checked"] == 1
+
+
+def test_one_server_alone_is_no_evidence_of_agreement(lab):
+    write(lab, STATE + 'state(f"index {node} hash aa")', PAUSE, invariants={"hash": HASH})
+    assert "NOT REACHED: hash" in lab.orrery("fuzz s.json5 --allow-scenario --runs 2", 2)
+
+
+def test_a_quote_does_not_show_part_of_a_secret(lab):
+    lab.write("key.txt", "Zq81kfP0aLm3Xv77Rt==")
+    write(lab, 'started(); say("leader at term " + open("key.txt").read())', files=["key.txt"],
+          secret_files=["key.txt"], invariants={"rule": LEADER})
+    assert "Zq81" not in run(lab, 1)

@@ -36,7 +36,9 @@ def ask(host, request):
 def perform(request):
     is_own = sys.argv[1] == "own" and request["type"] == "read"
     return {"value": ask(os.environ["ORRERY_SERVER"] if is_own else "n1", request)}
-readers = {"local": lambda server: ask(server, {}), "pretends": lambda server: ask("n1", {})}
+readers = {"chatty": lambda server: (ask(server, {}), ask("n1", {}))[0],
+           "shuffles": lambda server: {str(one): 1 for one in sorted(ask(server, {}), key=lambda _: os.urandom(2))},
+           "local": lambda server: ask(server, {}), "pretends": lambda server: ask("n1", {})}
 serve(perform, local_read=readers.get(sys.argv[1]))
 """
 
@@ -55,7 +57,8 @@ def run(lab, trait, reads, code, options="--no-story --json"):
 
 
 @pytest.mark.parametrize("trait, reads, unread", [
-    ("copies", "leader", ["n2", "n3"]), ("copies", "own", None), ("copies", "local", None), ("lags", "local", None)])
+    ("copies", "leader", ["n2", "n3"]), ("copies", "own", None), ("copies", "local", None), ("lags", "local", None),
+    ("copies", "chatty", None), ("copies", "shuffles", None)])
 def test_only_servers_that_answered_count_as_read(lab, trait, reads, unread):
     assert lab.report(run(lab, trait, reads, 0)).get("clients", {}).get("unread_servers") == unread
 
@@ -63,6 +66,7 @@ def test_only_servers_that_answered_count_as_read(lab, trait, reads, unread):
 def test_a_replica_that_lacks_an_element_is_a_finding(lab):
     finding = lab.finding(run(lab, "drops", "local", 1))
     assert (finding["property"], finding["node"]) == ("replicas-converge", "n3")
+    assert lab.finding(run(lab, "drops", "shuffles", 1))["node"] == "n3"
     assert "n3 lacks 2 of what n1 has" in run(lab, "drops", "local", 1, "")
 
 

@@ -24,6 +24,8 @@ final class InvariantLedger {
   let role: Int
   /// How many statements have been checked.
   private(set) var count: Int = 0
+  /// How many of them have met the statement of another node.
+  private var comparisons: Int = 0
   /// Why some statements could not be checked.
   private(set) var doubt: String?
   /// For each key, its first statement, or under a monotonic rule the first with the highest value.
@@ -38,6 +40,7 @@ final class InvariantLedger {
   /// Takes in a statement; returns the earlier one that it contradicts, if any.
   func add(_ statement: Statement, for key: [String]) -> Statement? {
     let before: Statement? = known[key]
+    if let before, before.node != statement.node { comparisons += 1 }
     if invariant.isMonotonic {
       guard let number = Self.number(statement.value) else {
         doubt =
@@ -60,6 +63,12 @@ final class InvariantLedger {
     known[key] = statement
     if invariant.isPerNode { tentative.append((statement.node, key, before, false)) }
     return nil
+  }
+
+  /// How many checks show that the rule has held; one that compares the values of servers needs those of two.
+  func evidence(amongServers servers: Int) -> Int {
+    servers > 1 && !invariant.isPerNode && !invariant.isMonotonic
+      && invariant.value != RoleInvariant.node ? comparisons : count
   }
 
   /// Notes that a node has sent data to another, which may have told of its tentative statements.

@@ -7,6 +7,9 @@ import Supervisor
 ///
 /// It follows only the events of the run, so a script of faults gets the same commands as the nemesis that placed them.
 final class InvariantProbes {
+  /// A line of a command's output; the last one of a command that has failed may be cut off.
+  typealias Line = (command: [String], text: String, isWhole: Bool)
+
   /// The commands of one server.
   private struct Probe {
     var isDue: Bool = false
@@ -74,16 +77,20 @@ final class InvariantProbes {
 
   /// Takes in a step of a server; returns what its commands have printed, and when it has to run again.
   func follow(_ step: ProgramStep, of node: HostedNode, at now: Int64)
-    -> (output: [(command: [String]?, line: String)], wake: Int64?)
+    -> (output: [Line], wake: Int64?)
   {
     guard var probe = probes[node.id] else { return ([], nil) }
-    var output: [(command: [String]?, line: String)] = []
+    var output: [Line] = []
     if exchange(&probe.life, with: node.lives) != node.lives { probe.running = [] }
     for (number, event) in step.commandEvents {
       guard let place = probe.running.firstIndex(where: { $0.number == number }) else { continue }
       switch event {
-      case .wrote(let line): output.append((probe.running[place].words, line))
-      case .ended: probe.running.remove(at: place)
+      case .wrote(let line): output.append((probe.running[place].words, line, true))
+      case .ended(let end):
+        let words: [String] = probe.running.remove(at: place).words
+        if end != .exited(code: 0), let last = output.lastIndex(where: { $0.command == words }) {
+          output[last].isWhole = false
+        }
       }
     }
     if step.failure != nil { (probe.running, probe.isDue) = ([], probe.isDue && !isClosing) }

@@ -1,5 +1,4 @@
 import Simulation
-import OrreryCapture
 import OrreryTCP
 import Determinism
 import ProtocolKit
@@ -48,8 +47,12 @@ final class InvariantWatch {
   func follow(_ step: HostStep, lines: inout [String], of node: HostedNode, at now: Int64) -> Int64?
   {
     let own: [InvariantLedger] = ledgers.filter { $0.role == node.role }
-    if let text = node.program.leaderLine {
-      for line in lines where line.has(text) { read(leaderLine: line, of: node, at: now) }
+    guard !own.isEmpty || leaderLedgers.contains(where: { $0.role == node.role }) else {
+      return nil
+    }
+    let logged: [String] = Self.ownLines(among: lines, in: step.program)
+    for line in logged where node.program.leaderLine.map(line.has) == true {
+      read(leaderLine: line, of: node, at: now)
     }
     guard !own.isEmpty else { return nil }
     // After a disk error a server may drop what it could not store, and go on.
@@ -57,14 +60,12 @@ final class InvariantWatch {
     let isDisturbed: Bool = exchange(&histories[node.id.denseIndex], with: history) != history
     if isDisturbed { for ledger in own { ledger.forgetTentative(of: node.id) } }
     let (output, wake) = probes.follow(step.program, of: node, at: now)
-    for (_, line) in output {
+    let ofLog: [InvariantLedger] = own.filter { $0.invariant.command == nil }
+    for line in logged { _ = read(line, in: step.program, by: ofLog, of: node, at: now) }
+    for (command, line, isWhole) in output {
+      let readers: [InvariantLedger] = own.filter { isWhole && $0.invariant.command == command }
+      guard !read(line, in: step.program, by: readers, of: node, at: now) else { continue }
       if let place = lines.firstIndex(of: line) { lines.remove(at: place) }
-    }
-    for (command, line) in lines.map({ (nil, $0) }) + output {
-      let isMatched: Bool = read(
-        step.program.unmasked(line), by: own.filter { $0.invariant.command == command }, of: node,
-        at: now)
-      if isMatched, command != nil { lines.append(line) }
     }
     let hasSent: Bool = step.segments.contains { !$0.payload.isEmpty && $0.recipient != node.id }
     let isAtRest: Bool = step.program.isIdle && step.sync == nil && !node.reassessment.isSyncing
@@ -76,11 +77,22 @@ final class InvariantWatch {
     return wake
   }
 
+  /// The lines that the server itself has written, without the last one before its end, which may be cut off.
+  private static func ownLines(among lines: [String], in step: ProgramStep) -> [String] {
+    var own: [String] = lines
+    for case (_, .wrote(let line)) in step.commandEvents {
+      if let place = own.firstIndex(of: line) { own.remove(at: place) }
+    }
+    return step.failure == nil ? own : own.dropLast()
+  }
+
   /// Checks a line against some invariants; returns whether one of their patterns matches it.
   private func read(
-    _ line: String, by ledgers: [InvariantLedger], of node: HostedNode, at now: Int64
+    _ line: String, in step: ProgramStep, by ledgers: [InvariantLedger], of node: HostedNode,
+    at now: Int64
   ) -> Bool {
-    let bytes: [UInt8] = Array(line.utf8)
+    // Masking keeps a line's length. A part of a secret could not be recognised, so quotes are cut from the masked line.
+    let (bytes, masked): ([UInt8], [UInt8]) = (Array(step.unmasked(line).utf8), Array(line.utf8))
     var isMatched: Bool = false
     for ledger in ledgers {
       for pattern in ledger.invariant.patterns {
@@ -90,7 +102,9 @@ final class InvariantWatch {
         }
         cluster.reach.count(Self.reachName(of: pattern))
         let statement: Statement = statement(
-          word(ledger.invariant.value), quoting: match.text, of: node, at: now)
+          word(ledger.invariant.value),
+          quoting: String(decoding: masked[match.range.clamped(to: masked.indices)], as: UTF8.self),
+          of: node, at: now)
         check(statement, for: ledger.invariant.key.map(word), in: ledger)
         isMatched = true
         break
@@ -104,24 +118,26 @@ final class InvariantWatch {
   /// More lines may come from several replica groups in one role, whose terms have nothing to do with each other.
   private func read(leaderLine line: String, of node: HostedNode, at now: Int64) {
     guard let ledger = leaderLedgers.first(where: { $0.role == node.role }) else { return }
-    let (term, isCalm): (String?, Bool) = (
-      LeaderTerm.term(in: line), cluster.aftermath.firstFault == nil
+    let (found, isCalm): (LeaderTerm?, Bool) = (
+      LeaderTerm(in: line), cluster.aftermath.firstFault == nil
     )
-    guard isCalm == (ledger.count == 0), term != nil || !isCalm else {
+    guard isCalm == (ledger.count == 0), found != nil || !isCalm else {
       return leaderLedgers.removeAll { $0 === ledger }
     }
-    guard let term, let start = node.program.leaderLine.flatMap({ line.firstRange(of: $0) }) else {
+    guard let found, let text = node.program.leaderLine.flatMap({ line.firstRange(of: $0) }) else {
       return
     }
-    let tail: String = String(line[start.lowerBound...])
-    let quote: String = LeaderTerm.term(in: tail) == term ? tail : line
-    check(statement(node.host.name, quoting: quote, of: node, at: now), for: [term], in: ledger)
+    let quote: Substring = line[
+      min(text.lowerBound, found.span.lowerBound)..<max(text.upperBound, found.span.upperBound)]
+    check(
+      statement(node.host.name, quoting: String(quote), of: node, at: now), for: found.key,
+      in: ledger)
   }
 
   private func statement(_ value: String, quoting text: String, of node: HostedNode, at now: Int64)
     -> Statement
   {
-    let quote: String = cluster.verdicts.secrets.masking(text).clipped(to: Self.longestQuote)
+    let quote: String = text.clipped(to: Self.longestQuote)
     return Statement(node: node.id, value: value, text: quote, time: now, life: node.lives)
   }
 
@@ -183,7 +199,10 @@ final class InvariantWatch {
     return all.map(\.invariant.name).distinct.flatMap { name -> [Caveats.Claim] in
       let alike: [InvariantLedger] = all.filter { $0.invariant.name == name }
       // One role's evidence says nothing about another role.
-      let count: Int = alike.contains { $0.count == 0 } ? 0 : alike.map(\.count).reduce(0, +)
+      let counts: [Int] = alike.map {
+        $0.evidence(amongServers: cluster.options.cluster.roles[$0.role].nodes.count)
+      }
+      let count: Int = counts.contains(0) ? 0 : counts.reduce(0, +)
       let isListed: Bool = alike.contains { !$0.invariant.patterns.isEmpty }
       return [Caveats.Claim(name, kind: isListed ? .owed(count) : .held(count))]
         + alike.compactMap(\.doubt).prefix(1).map { Caveats.Claim(name, kind: .undecided($0)) }

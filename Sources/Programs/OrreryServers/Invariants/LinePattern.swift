@@ -6,9 +6,9 @@ struct LinePattern: Hashable, Sendable {
   /// What a pattern has found in a line.
   struct Match: Equatable {
     /// The words, in the order of the pattern's `names`.
-    var captures: [String] = []
-    /// The part of the line from the pattern's first byte to its last.
-    var text: String = ""
+    let captures: [String]
+    /// The bytes of the line from the pattern's first to its last.
+    let range: Range<Int>
   }
 
   private enum Part: Hashable, Sendable {
@@ -54,7 +54,7 @@ struct LinePattern: Hashable, Sendable {
       words += found.words
     }
     let text = { (range: Range<Int>) in String(decoding: line[range], as: UTF8.self) }
-    return Match(captures: words.map(text), text: text((start ?? end)..<end))
+    return Match(captures: words.map(text), range: (start ?? end)..<end)
   }
 
   private static func find(_ parts: [Part], in line: [UInt8], from first: Int)

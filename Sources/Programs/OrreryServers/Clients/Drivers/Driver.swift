@@ -199,7 +199,8 @@ final class Driver: Client {
   }
 
   func noteData(from sender: HostedNode) {
-    if sender.role == worker.server.role { worker.responder = sender.id }
+    guard sender.role == worker.server.role, worker.responders.last != sender.id else { return }
+    worker.responders = worker.responders.filter { $0 != sender.id } + [sender.id]
   }
 
   func act(with effects: inout Effects<Frame>) -> Bool {
@@ -237,8 +238,8 @@ final class Driver: Client {
     guard let body = own ?? comparison?.nextRequest(at: effects.now) else { return false }
     messageID += 1
     process.link.send(body, numbered: messageID)
-    (process.request, process.askedAt, worker.responder) = (
-      body["type"]?.string ?? "", effects.now, nil
+    (process.request, process.askedAt, worker.responders) = (
+      body["type"]?.string ?? "", effects.now, []
     )
     guard own != nil else { return true }
     pending = process
@@ -259,7 +260,7 @@ final class Driver: Client {
       pending = nil
       worker.accept(reply, with: &effects)
     } else if request == ReplicaComparison.request {
-      pool.comparison?.accept(reply, from: worker.responder, at: effects.now)
+      pool.comparison?.accept(reply, from: worker.responders, at: effects.now)
     } else if lateness != nil {
       // The history says that the outcome is unknown, which allows for an effect at any later time.
       effects.note("the driver of \(node.id) answers its overdue \(request)")

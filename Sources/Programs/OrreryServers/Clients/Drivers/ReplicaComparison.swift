@@ -2,6 +2,7 @@ import Simulation
 import Supervisor
 import Determinism
 import Histories
+import OrreryCapture
 import OrreryDrivers
 import ProtocolKit
 import Text
@@ -31,12 +32,14 @@ final class ReplicaComparison {
   private var answers: [JSON?] = []
   private var rounds: (last: [JSON?], earlier: [JSON?]) = ([], [])
   private var nextRound: LocalTime
+  /// When the last whole round ended.
+  private var lastAnswer: LocalTime
   private var pause: Nanoseconds = NodeTimer.pollInterval
 
   init(of servers: [NodeID], by driver: Driver, in cluster: Cluster, at now: LocalTime) {
     precondition(servers.count > 1, "a comparison needs two replicas")
     (self.servers, self.driver, self.cluster) = (servers, driver, cluster)
-    (start, nextRound, deadline) = (now, now, now + cluster.options.patience / 2)
+    (start, nextRound, lastAnswer, deadline) = (now, now, now, now + cluster.options.patience / 2)
   }
 
   /// The request that an idle driver is to get now, if any.
@@ -45,8 +48,8 @@ final class ReplicaComparison {
     return .body(Self.request, with: [("server", .text(cluster[servers[answers.count]].host.name))])
   }
 
-  /// Takes in the driver's reply; `source` is the server that last sent data to its node.
-  func accept(_ reply: JSON, from source: NodeID?, at now: LocalTime) {
+  /// Takes in the driver's reply; it counts only if the server is among those that have sent data for it.
+  func accept(_ reply: JSON, from sources: [NodeID], at now: LocalTime) {
     guard !isOver else { return }
     let isError: Bool = reply["type"]?.string == "error"
     guard isError || reply["type"]?.string == "\(Self.request)_ok" && reply["value"] != nil else {
@@ -54,10 +57,10 @@ final class ReplicaComparison {
         .driverWorks, "answered \(Self.request) without a value", at: driver.node,
         detail: "answered \(Self.request) with \(reply.line.clipped(to: 200))")
     }
-    answers.append(!isError && source == servers[answers.count] ? reply["value"] : nil)
+    answers.append(!isError && sources.contains(servers[answers.count]) ? reply["value"] : nil)
     guard answers.count == servers.count else { return }
     rounds = (exchange(&answers, with: []), rounds.last)
-    (nextRound, pause) = (now + pause, min(pause * 2, Self.longestPause))
+    (lastAnswer, nextRound, pause) = (now, now + pause, min(pause * 2, Self.longestPause))
     if !rounds.last.contains(where: { $0 == nil }), difference == nil { finish(at: now) }
   }
 
@@ -68,13 +71,19 @@ final class ReplicaComparison {
     let known: [(place: Int, state: JSON)] = rounds.last.enumerated().compactMap { place, state in
       state.map { (place, $0) }
     }
-    for other in known.dropFirst() {
-      let names: (String, String) = ("\(servers[known[0].place])", "\(servers[other.place])")
-      if let words = StateDifference.words(between: known[0].state, and: other.state, of: names) {
-        return ([known[0].place, other.place], words)
-      }
+    guard
+      let other = known.dropFirst().first(where: {
+        !StateDifference.areEqual(known[0].state, $0.state)
+      })
+    else { return nil }
+    let names: (String, String) = ("\(servers[known[0].place])", "\(servers[other.place])")
+    // The whole states are masked, since a quote may cut a secret short.
+    let masked: [JSON] = [known[0].state, other.state].compactMap {
+      try? JSON(parsing: cluster.verdicts.secrets.withoutWords.masking($0.line))
     }
-    return nil
+    let words: String? =
+      masked.count == 2 ? StateDifference.words(between: masked[0], and: masked[1], of: names) : nil
+    return ([known[0].place, other.place], words ?? "the difference lies in a secret")
   }
 
   private func finish(at now: LocalTime) {
@@ -87,11 +96,17 @@ final class ReplicaComparison {
       guard !silent.isEmpty else { return }
       let names: String = Sentence.list(silent.map { "\($0)" })
       return cluster.verdicts.leaveUndecided(
-        Self.rule.slug, because: "\(names) answered no local read")
+        Self.rule.slug,
+        because: "\(names) answered no local read, or the driver asked another server")
+    }
+    guard now - nextRound <= Self.longestPause else {
+      return cluster.verdicts.leaveUndecided(
+        Self.rule.slug,
+        because: "the replicas differed at first, and then a local read got no answer in time")
     }
     guard
       places.allSatisfy({
-        rounds.earlier.dropFirst($0).first.flatMap(\.self)?.line == rounds.last[$0]?.line
+        StateDifference.areEqual(rounds.earlier.dropFirst($0).first ?? nil, rounds.last[$0])
       })
     else {
       return cluster.verdicts.leaveUndecided(
@@ -100,9 +115,9 @@ final class ReplicaComparison {
     }
     let nodes: [NodeID] = places.map { servers[$0] }
     let detail: String =
-      "\(nodes[0]) and \(nodes[1]) still differ \(ProcessFaults.words(for: (now - start).count)) after the final reads: \(words)"
+      "\(nodes[0]) and \(nodes[1]) still differ \(ProcessFaults.words(for: (lastAnswer - start).count)) after the final reads: \(words)"
     let odd: NodeID = nodes[
-      rounds.last.count { $0?.line == rounds.last[places[1]]?.line } > 1 ? 0 : 1]
+      rounds.last.count { StateDifference.areEqual($0, rounds.last[places[1]]) } > 1 ? 0 : 1]
     cluster.verdicts.alsoFail(
       Self.rule.broken(
         "replicas differ for good", detail: Sentence(detail, about: nodes.map(\.subject))

@@ -6,6 +6,12 @@ enum StateDifference {
   /// How many characters of a value are quoted.
   private static let longestQuote: Int = 80
 
+  /// Whether two states are known and equal.
+  static func areEqual(_ one: JSON?, _ other: JSON?) -> Bool {
+    guard let one, let other else { return false }
+    return words(between: one, and: other, of: ("", "")) == nil
+  }
+
   /// A clause about the first difference between two states of servers with these names; nil if they are equal.
   static func words(
     between one: JSON, and other: JSON, of names: (String, String), at path: String = ""

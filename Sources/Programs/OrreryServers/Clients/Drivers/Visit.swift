@@ -78,7 +78,7 @@ final class Visit {
       return false
     }
     guard process.request == nil, effects.now >= retryTime else { return false }
-    (request, process.request, worker.responder) = (next, next.function, nil)
+    (request, process.request, worker.responders) = (next, next.function, [])
     process.link.send(body, numbered: messageID)
     return true
   }
@@ -94,12 +94,12 @@ final class Visit {
       return retryTime = effects.now + NodeTimer.pollInterval
     }
     answers += 1
-    sources.add(worker.responder)
+    sources.add(worker.responders.last)
     let operation: OperationID = effects.invoke(
       Invocation(
         process: worker.process, function: request.function, key: request.key, input: request.input)
     )
-    effects.note("\(worker.node.id) has this answer from \(worker.responder ?? server.id)")
+    effects.note("\(worker.node.id) has this answer from \(worker.responders.last ?? server.id)")
     effects.complete(operation, as: .ok(value))
   }
 

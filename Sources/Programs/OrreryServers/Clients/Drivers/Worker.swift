@@ -19,8 +19,8 @@ final class Worker {
   /// Whether all of them have been made.
   private(set) var hasReadAll: Bool = false
   private(set) var sources: ReadSources = ReadSources()
-  /// The server of its role that has last sent data to its node, since the last request to a driver there.
-  var responder: NodeID?
+  /// The servers of its role that have sent data to its node since the last request to a driver there, the latest last.
+  var responders: [NodeID] = []
   /// When an operation that began after the heal was last served.
   private(set) var servedAt: LocalTime?
   /// Whether that shows its recovery, since no error has cast doubt on it.
@@ -245,7 +245,7 @@ final class Worker {
     }
     effects.cancelTimer(NodeTimer.timeout)
     effects.complete(operation, as: completion)
-    if case .ok = completion, finalStart != nil { sources.add(responder) }
+    if case .ok = completion, finalStart != nil { sources.add(responders.last) }
     if case .ok = completion, !request.isReadOnly {
       cluster.monitor?.seeAcknowledgement(at: node.id)
     }

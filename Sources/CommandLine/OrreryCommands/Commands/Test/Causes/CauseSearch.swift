@@ -23,8 +23,8 @@ struct CauseSearch {
   private static let nudge: Nanoseconds = .microseconds(1)
   /// A failure in more than one run of so many gets a second nudge, since other numbers may well fail too.
   private static let frequentOneIn: Int = 8
-  /// For so many seconds before midnight, a failure that goes with a later clock may be about the change of date.
-  private static let secondsBeforeMidnight: Int = 60
+  /// From this second of a minute on, a failure that goes with a later clock may be about the change of the minute.
+  private static let lastClearSecond: Int = 55
   /// The variations in the order in which they are left out; of two that are each enough, the later one stays.
   static let suspects: [Variation] = [
     .speed, .fileTimes, .shortTransfers, .ports, .processors, .packages, .timeOfDay, .timeZone,
@@ -103,9 +103,8 @@ struct CauseSearch {
     let isFinished: Bool = !lab.reruns.isExhausted
     // Random numbers may also fail after a nudge, so a time of day is blamed only after one more.
     if !isSeededFromClock, trial.choice.varied == [.timeOfDay], stalls.isEmpty {
-      let time: Int = lab.machine(of: trial).start.seconds % CalendarTime.secondsPerDay
-      // A generator may take only the seconds; but just before midnight, one second more is another day.
-      let isClear: Bool = time < CalendarTime.secondsPerDay - Self.secondsBeforeMidnight
+      // A generator may take only the seconds; but at a minute's end, one second more may be another hour or day.
+      let isClear: Bool = lab.machine(of: trial).start.seconds % 60 < Self.lastClearSecond
       let offsets: [Nanoseconds] = [Self.nudge * 3] + (isClear ? [.seconds(1), .seconds(2)] : [])
       isSeededFromClock = offsets.contains(where: passes)
     }
