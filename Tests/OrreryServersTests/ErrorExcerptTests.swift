@@ -28,7 +28,8 @@ struct ErrorExcerptTests {
       + String(repeating: "\tat a.B.c(B.java:1)\n", count: 9)
       + "Caused by: java.io.IOException: REASON",
     "panic: REASON\n\ngoroutine 1 [running]:", "F0101 00:00:00.000000       7 main.go:9] REASON",
-    "time=2020 level=error msg=REASON", "\u{1b}[31mERROR\u{1b}[0m REASON",
+    "Jan 01 00:00:00.200 crit    [QUORUM] REASON", "time=2020 level=error msg=REASON",
+    "\u{1b}[31mERROR\u{1b}[0m REASON",
     "Traceback (most recent call last):\n"
       + String(repeating: "  File \"a.py\", line 1, in f\n    f()\n", count: 9)
       + "KeyError: REASON",

@@ -110,7 +110,7 @@ def test_a_command_is_read(lab, server, script):
 
 def test_a_command_that_hangs_does_not_hold_up_the_run(lab):
     write(lab, STATE, PAUSE, invariants={"hash": {**HASH, "command": ["/bin/sh", "-c", "cat state; /bin/sleep 999"]}})
-    assert properties(lab)["hash"]["checked"] >= 4 and lab.report(run(lab, 0))["virtual_ns"] < 12e9
+    assert properties(lab)["hash"]["checked"] == 2 and lab.report(run(lab, 0))["virtual_ns"] < 12e9
 
 
 def test_a_command_needs_permission(lab):

@@ -65,6 +65,8 @@ static int passes(const char *name, int n) {
   long began = now(CLOCK_MONOTONIC);
   if (IS("punctual")) return poll(0, 0, 10), now(CLOCK_MONOTONIC) - began < n * 1000000L;
   if (IS("quick")) return now(CLOCK_MONOTONIC) - began < n * 1000000L;
+  if (IS("uptime")) return srand(now(CLOCK_MONOTONIC) / 1000), rand() % 8;
+  if (IS("epoch")) return srand(time(0)), rand() % 4;
   if (IS("second")) return time(0) == time(0);
   if (IS("steady")) {
     long start = now(CLOCK_REALTIME);
@@ -174,6 +176,8 @@ def suite(lab, program):
     ("random", "random-bytes", "random numbers that the test does not seed"),
     ("address", "addresses", "the addresses"),
     ("seeded", "random-bytes", "seeded from the clock"),
+    ("uptime", "random-bytes", "seeded from the clock"),
+    ("epoch", "random-bytes", "seeded from the clock"),
     ("sleeps45", "stall", "a stall of 50 ms in "),
     ("punctual35", "stall", "a stall of 30 ms "),
     ("quick9", "stall", "a stall of 10 ms between two readings of the clock"),

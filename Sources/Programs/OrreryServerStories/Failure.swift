@@ -44,6 +44,11 @@ struct Failure {
   /// The requests and connections of the failing nodes that went wrong in the period leading up to the failure, in
   /// order.
   private(set) var failedExchanges: [FailedExchange] = []
+  /// For a liveness failure of clients, the servers that have failed their requests, and those behind them; the deepest
+  /// come first.
+  private(set) var serversBehind: [Int] = []
+  /// The requests and connections of those servers that went wrong, the deepest first.
+  private(set) var exchangesBehind: [FailedExchange] = []
   /// For a liveness failure, what the threads of each failing node were waiting for, and its stuck connections.
   private(set) var waits: [(survey: CapturedWaits, stuckConnections: [StuckConnection])] = []
 
@@ -69,6 +74,13 @@ struct Failure {
     guard subject?.statements == nil else { return }
     failedExchanges = nodes.flatMap { FailedExchange.all(of: $0, in: run, within: period) }
       .sorted { $0.moment < $1.moment }
+    guard isLiveness, !nodes.contains(where: run.isServer) else { return }
+    (serversBehind, exchangesBehind) = Self.descent(from: failedExchanges, in: run, within: period)
+    // A server that answers with errors is only waiting for its next request.
+    waits =
+      serversBehind.lazy.compactMap { Self.waits(of: $0, in: run) }.filter { survey, stuck in
+        stuck.contains { $0.flow.key.client == survey.node && $0.failedExchange != nil }
+      }.prefix(1) + waits
   }
 
   /// The nodes at which the failure shows: for a job the workers, and otherwise the nodes that the finding names or

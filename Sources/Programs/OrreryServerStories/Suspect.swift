@@ -33,7 +33,8 @@ extension ServerStory {
     let ofDatum: [Suspect] = run.isAboutDuplicate ? ofOperations + ofTrail : ofTrail
     let ordered: [Suspect] =
       failure.isLiveness
-      ? (isAboutTime ? ofClocks : []) + ofStuckConnections + ofFailedExchanges + byTime + ofDatum
+      ? (isAboutTime ? ofClocks : []) + ofStuckConnections + ofServersBehind + ofFailedExchanges
+        + byTime + ofDatum
       : ofDatum + ofClue + (trail?.datum.call.hasSucceeded == true ? [] : ofOperations) + ofFiles
         + ofRepeatedWrite
         + ofFailedExchanges + byTime
@@ -89,6 +90,33 @@ extension ServerStory {
         }
       }
     }
+  }
+
+  /// The faults that struck the connections and names of the servers which have failed the clients.
+  ///
+  /// A move of a name comes first, since it goes on having its effect after the heal.
+  private var ofServersBehind: [Suspect] {
+    let moves: [Suspect] = earlier.reversed().filter { $0.kind == .nameMove }.compactMap { move in
+      guard let target = move.nodes.first else { return nil }
+      let last: [CapturedMessage] = failure.serversBehind.compactMap { node in
+        run.requests[node].last { run.role(of: $0.recipient) == run.role(of: target) }
+      }
+      return last.first {
+        $0.recipient != target && move.moment < $0.sent
+          && run.capture.flows[$0.flow].history.opened < move.moment
+      }
+      .map {
+        Suspect(
+          impact: move,
+          reason:
+            "\(NodeID($0.sender)) goes on using the connection to \(NodeID($0.recipient)) that it had before"
+        )
+      }
+    }
+    return moves.prefix(1)
+      + culprits(
+        of: Array(failure.exchangesBehind.prefix(1)),
+        because: "it struck a request of the server that the clients call")
   }
 
   /// The faults that struck a request of the operations that show the violation.

@@ -18,6 +18,9 @@ struct ServerLog {
 
   var isEmpty: Bool { kept.isEmpty }
 
+  /// The last line that is not blank, made readable.
+  var lastLine: String? { kept.last { !$0.trimmed.isEmpty }?.readableLogLine.trimmed }
+
   mutating func add(_ line: String, at time: Int64? = nil) {
     let most: Int = Self.keptAtEachEnd
     if kept.count == 3 * most { kept.removeSubrange(most..<2 * most) }

@@ -133,8 +133,13 @@ enum Severity: Comparable {
         guard let level = level(named: name) else { continue }
         let isEnclosed: Bool = ["[\(name)]", "<\(name)>", "|\(name)|"].contains(
           where: String(word).has)
+        // Corosync writes the bare word between the time and a subsystem in brackets.
+        let isBare: Bool =
+          place > 0 && word == name && words[place - 1].first?.isNumber == true
+          && words[place - 1].contains(":")
+          && words.dropFirst(place + 1).first?.first == "["
         let isMarked: Bool =
-          name.allSatisfy(\.isUppercase) || beginsClause && word == "\(name):"
+          isBare || name.allSatisfy(\.isUppercase) || beginsClause && word == "\(name):"
           || word.hasSuffix(":\(name)]") || ["[\(name)  ", "\t\(name)\t"].contains(where: line.has)
         if name.count > 1 ? isEnclosed || isMarked : isEnclosed && name.first?.isUppercase == true {
           return level

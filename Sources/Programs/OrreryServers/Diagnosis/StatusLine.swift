@@ -6,6 +6,8 @@ import Text
 struct StatusLine {
   /// More nodes than this are counted instead of named.
   private static let mostNamed: Int = 3
+  /// How much of a server's last line is quoted.
+  private static let longestQuote: Int = 80
 
   let cluster: Cluster
   let now: Int64
@@ -41,7 +43,10 @@ struct StatusLine {
   /// Nil for a client whose turn has not come.
   private func state(of node: HostedNode) -> String? {
     if node.isSpare { return "spare" }
-    if node.failsAtEachStart { return "exiting at each start" }
+    if node.failsAtEachStart {
+      return "exiting at each start"
+        + (node.lastWords.map { " (\($0.clipped(to: Self.longestQuote)))" } ?? "")
+    }
     switch node.state {
     case .ready: return "ready"
     case .finished: return "finished"

@@ -10,6 +10,8 @@ struct Habits {
   /// Whether it has talked with another node of its role, as the members of a cluster do.
   fileprivate var hasPeers: Bool = false
 
+  /// Whether it has tried to reach another server, or one of its role has tried to reach it.
+  var hasContacts: Bool { hasBackend || hasPeers }
   var isOfDataStore: Bool { hasPeers || localState.hasSynced }
 }
 

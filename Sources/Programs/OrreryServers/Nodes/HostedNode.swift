@@ -63,6 +63,8 @@ final class HostedNode {
   private var lastExit: (end: ProgramFailure, failedStarts: Int)?
   /// The usual mistake behind the last of those failed starts, as a clause.
   private(set) var causeOfFailedStarts: String?
+  /// The last line that it logged before its program last ended by itself.
+  private(set) var lastWords: String?
   /// What its program has written of an assertion without ending the line.
   var unendedAssertion: String?
   var isDoneJob: Bool = false
@@ -74,6 +76,7 @@ final class HostedNode {
   var storms: StormWatch = StormWatch()
   var sanitizers: SanitizerWatch = SanitizerWatch()
   var restartAttempts: RestartAttempts = RestartAttempts()
+  var repeatedExits: RepeatedExits = RepeatedExits()
   /// That it was started before a role in its `after_start` was ready, as clauses.
   var earlyStart: String?
   /// What faults have done to it that the world has not heard of yet.
@@ -152,7 +155,7 @@ final class HostedNode {
 
   /// Lets its program start again, after that has ended by itself.
   func restart(after end: ProgramFailure, at time: Int64, cause: String? = nil) {
-    causeOfFailedStarts = cause
+    (causeOfFailedStarts, lastWords) = (cause, log.lastLine)
     lastExit = (end, state == .ready ? 0 : (lastExit?.failedStarts ?? 0) + 1)
     state = .due(at: time)
   }

@@ -102,6 +102,10 @@ struct ProgramExit {
       finishJob()
     } else if cluster.isBooting, attempt == nil {
       failBoot(adding: limit)
+    } else if cluster.isBooting, node.state != .ready,
+      node.repeatedExits.add(end, of: node, in: cluster)
+    {
+      failBoot(adding: ["it ended in the same way at \(RepeatedExits.most) starts in a row"])
     } else if let damage = node.damage, !node.diskTrouble.excusesExit {
       node.state = .finished
       verdicts.waiveRecovery(by: "\(node.id) \(end) after \(damage)")

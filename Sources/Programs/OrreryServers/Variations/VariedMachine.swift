@@ -82,7 +82,7 @@ package struct VariedMachine: Sendable {
       drawn.append((variation, words))
     }
     conditions.dateShift = conditions.dateShift + choice.clockOffset
-    conditions.uptimeShift = conditions.uptimeShift + choice.clockOffset
+    if !choice.keepsUptime { conditions.uptimeShift = conditions.uptimeShift + choice.clockOffset }
     conditions.suiteFolder = String(SuitePlan.folder.dropFirst(NodePaths.output.count + 1))
     conditions.suiteFiles = suite.files.map { MachineConditions.File(name: $0.name, text: $0.text) }
   }

@@ -42,6 +42,8 @@ package struct VariationChoice: Hashable, Sendable {
   package var allowsOverload: Bool = true
   /// How much later the clocks start, which tells whether a failure depends on their last digits.
   package var clockOffset: Nanoseconds = .zero
+  /// Whether that leaves the monotonic clock as it is.
+  package var keepsUptime: Bool = false
   /// The tests that run, as `--select` spells them; empty for all.
   package var tests: [String] = []
 

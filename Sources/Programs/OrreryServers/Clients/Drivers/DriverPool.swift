@@ -25,6 +25,8 @@ final class DriverPool: ClientGroup {
   private lazy var finalReads: FinalReads = FinalReads(of: self)
   /// How far the wait for drivers that were overdue at the heal has reached beyond the quiet phase.
   private var delay: Nanoseconds = .zero
+  /// How much of that is time for further tries of a kind of operation that has only failed since the heal.
+  private(set) var extraTime: Nanoseconds = .zero
 
   init(running workload: WorkloadOptions, in cluster: Cluster) {
     self.cluster = cluster
@@ -118,6 +120,7 @@ final class DriverPool: ClientGroup {
       return noteWait(until: now)
     }
     guard !cluster.isChanging(at: now) else { return noteWait(until: now) }
+    allowMoreTries(at: now)
     if workload.workload.hasFinalPhase, worker.finalStart == nil {
       if !areServersDue, cluster.servers.contains(where: { $0.reassessment.isFailing }) {
         return progress.postpone(by: now - options.end)
@@ -143,6 +146,17 @@ final class DriverPool: ClientGroup {
       else { return }
     }
     end(as: worker, with: &effects)
+  }
+
+  /// Moves the deadline on while too few tries have failed for a verdict, as when each waits for a timeout.
+  private func allowMoreTries(at now: LocalTime) {
+    let needed: Nanoseconds = now + NodeTimer.pollInterval * 2 - options.end - options.patience
+    let more: Nanoseconds = needed - max(delay, cluster.overrun)
+    guard more > .zero, extraTime < Aftermath.longest, workers.allSatisfy({ $0.finalStart == nil }),
+      let refusals = owedKinds.map(\.refusals).max(),
+      (1..<ServiceJudge.fewestRefusals).contains(refusals)
+    else { return }
+    (delay, extraTime) = (needed, extraTime + more)
   }
 
   /// Begins or follows the comparison of the replicas; false while the run has to wait for that.

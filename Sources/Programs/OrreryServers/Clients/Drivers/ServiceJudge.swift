@@ -24,7 +24,7 @@ struct ServiceJudge {
   }
 
   /// Fewer errors of one kind of operation may be chance.
-  private static let fewestRefusals: Int = 10
+  static let fewestRefusals: Int = 10
   /// The kind of finding for a driver that became overdue during the faults, and has never answered.
   private static let hangInFaults: String = "hung during the faults"
 
@@ -173,7 +173,8 @@ struct ServiceJudge {
     let client: Worker = clients.first { $0.lastError != nil } ?? caller
     let detail: String =
       "and all other clients had no \(name) succeed in \(refusals) tries from the heal until "
-      + "\(options.deadlineWords)\(lastWords(of: client))"
+      + (pool.extraTime > .zero ? Self.words(for: now) : options.deadlineWords)
+      + lastWords(of: client)
     let damaged: HostedNode? = pool.cluster.servers.first { $0.damage != nil }
     return Lapse(
       client: client, kind: "had no \(name) succeed again", detail: detail,

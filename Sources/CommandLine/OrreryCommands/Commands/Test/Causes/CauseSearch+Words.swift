@@ -36,7 +36,7 @@ extension CauseSearch {
   /// The cause that the smallest failing run shows.
   var cause: FailureCause {
     let (stalls, varied): ([CapturedStall], [Variation]) = (stalls, trial.choice.varied)
-    if isSeededFromClock, stalls.isEmpty, varied == [.timeOfDay] {
+    if isSeededFromClock, needsOnlyClock {
       return described(
         "random numbers that are seeded from the clock", as: [Variation.randomBytes.rawValue])
     }

@@ -25,6 +25,8 @@ struct CauseSearch {
   private static let frequentOneIn: Int = 8
   /// From this second of a minute on, a failure that goes with a later clock may be about the change of the minute.
   private static let lastClearSecond: Int = 55
+  /// How many later seconds are then tried for a second failure.
+  private static let laterSeconds: Int64 = 8
   /// The variations in the order in which they are left out; of two that are each enough, the later one stays.
   static let suspects: [Variation] = [
     .speed, .fileTimes, .shortTransfers, .ports, .processors, .packages, .timeOfDay, .timeZone,
@@ -101,12 +103,9 @@ struct CauseSearch {
   /// Makes the run quick to replay, and says what the search has shown.
   private mutating func conclude() -> FailureCause {
     let isFinished: Bool = !lab.reruns.isExhausted
-    // Random numbers may also fail after a nudge, so a time of day is blamed only after one more.
-    if !isSeededFromClock, trial.choice.varied == [.timeOfDay], stalls.isEmpty {
-      // A generator may take only the seconds; but at a minute's end, one second more may be another hour or day.
-      let isClear: Bool = lab.machine(of: trial).start.seconds % 60 < Self.lastClearSecond
-      let offsets: [Nanoseconds] = [Self.nudge * 3] + (isClear ? [.seconds(1), .seconds(2)] : [])
-      isSeededFromClock = offsets.contains(where: passes)
+    // Random numbers may also fail after a nudge, so a date or a time of day is blamed only after some more.
+    if !isSeededFromClock, needsOnlyClock {
+      isSeededFromClock = passes(ifClockIsAhead: Self.nudge * 3) || dependsOnSecondsOfClock
     }
     selectTest()
     attempt { $0.choice.varied.removeAll { $0 == .focus } }
@@ -116,9 +115,14 @@ struct CauseSearch {
       StallLengths.heldTime(by: stalls) <= lab.tolerance || isMeasuredBeyondTolerance
         || isFinished && hasFewestStalls
     else {
+      let needed: [Variation] = trial.choice.varied.filter { !$0.isRandomSource && $0 != .focus }
+      let clauses: [String] =
+        Self.clauses(of: lab.machine(of: trial), among: needed) + [
+          "many stalls together, which the reruns have not narrowed down"
+        ]
       return isFinished
         ? described(
-          "many stalls together, which the reruns have not narrowed down", as: [Self.stallKind])
+          clauses.joined(separator: ", and "), as: [Self.stallKind] + needed.map(\.rawValue))
         : unknown
     }
     // A search that was cut off may have come close enough.
@@ -176,6 +180,13 @@ struct CauseSearch {
   /// Whether the run needs a certain hash seed or certain random numbers.
   var needsChance: Bool { trial.choice.varied.contains { $0 == .hashSeeds || $0 == .randomBytes } }
 
+  /// Whether the run differs from the usual one only in when its clock starts.
+  var needsOnlyClock: Bool {
+    !trial.choice.varied.isEmpty
+      && trial.choice.varied.allSatisfy { $0 == .date || $0 == .timeOfDay }
+      && stalls.isEmpty
+  }
+
   /// The variations that every failing run has had, among which a single cause must be.
   private var common: [Variation] {
     Variation.allCases.filter { variation in
@@ -212,6 +223,37 @@ struct CauseSearch {
       || failing.count * Self.frequentOneIn > lab.runs && passes(ifClockIsAhead: Self.nudge * 2)
   }
 
+  /// Whether the failure comes and goes with the clock's seconds, as it does if they seed a generator.
+  private var dependsOnSecondsOfClock: Bool {
+    guard let gap: Int64 = (1...2).first(where: { passes(ifClockIsAhead: .seconds($0)) }) else {
+      return false
+    }
+    // At a minute's end, one second more may be another hour or day; only random numbers would then fail again.
+    return lab.machine(of: trial).start.seconds % 60 < Self.lastClearSecond
+      || (gap + 1...gap + Self.laterSeconds).contains { seconds in
+        var later: Trial = trial
+        later.choice.clockOffset = .seconds(seconds)
+        return shows(later) == true
+      }
+  }
+
+  private var dependsOnWallClock: Bool {
+    [Self.nudge, Self.nudge * 2].contains { offset in
+      var nudged: Trial = trial
+      (nudged.choice.clockOffset, nudged.choice.keepsUptime) = (offset, true)
+      return shows(nudged) == false
+    }
+  }
+
+  /// Whether the failure goes with the other hash seed; older versions of Go mix the monotonic clock into theirs.
+  private var dependsOnHashSeed: Bool {
+    var other: Trial = trial
+    other.choice.varied = Variation.allCases.filter {
+      trial.choice.varied.contains($0) != ($0 == .hashSeeds)
+    }
+    return common.contains(.hashSeeds) && shows(other) == false
+  }
+
   private func passes(ifClockIsAhead offset: Nanoseconds) -> Bool {
     var nudged: Trial = trial
     nudged.choice.clockOffset = offset
@@ -222,6 +264,12 @@ struct CauseSearch {
   @discardableResult
   mutating func resampleIfSeededFromClock() -> Bool {
     isSeededFromClock = dependsOnLastDigitsOfClock
+    // Chance is now the likely cause, so it is worth more seeds.
+    if isSeededFromClock { resamples *= 2 }
+    if isSeededFromClock, !dependsOnWallClock, dependsOnHashSeed {
+      isSeededFromClock = false
+      return resample([.hashSeeds])
+    }
     return isSeededFromClock && lab.draws.variations.choice.varied.contains(.timeOfDay)
       && resample([.timeOfDay])
   }
