@@ -1,4 +1,4 @@
-"""A role's invariants judge what its servers log and what commands print, and never blame a line that was not synced."""
+"""Invariants judge what servers log and what commands print, and never blame a line that was not synced."""
 import json
 
 import pytest
@@ -97,7 +97,10 @@ def test_a_pattern_that_never_matches_is_reported(lab):
     assert 'the pattern "term {term}"' in lab.orrery("fuzz s.json5 --allow-scenario --runs 2", 2)
 
 
-STATE = 'def state(text): open("/node/state", "w").write(text + "\\nnoise\\n")\nstate("index 1 hash aa"); say("started")\n'
+STATE = """
+def state(text): open("/node/state", "w").write(text + "\\nnoise\\n")
+state("index 1 hash aa"); say("started")
+"""
 
 
 @pytest.mark.parametrize("server, script", [

@@ -1,3 +1,4 @@
+import Determinism
 import ProtocolKit
 
 /// What the servers of a role have stated under one invariant, against which each further statement is checked.
@@ -28,17 +29,24 @@ final class InvariantLedger {
   private var comparisons: Int = 0
   /// Why some statements could not be checked.
   private(set) var doubt: String?
-  /// For each key, its first statement, or under a monotonic rule the first with the highest value.
-  private var known: [[String]: Statement] = [:]
+  private var keys: Numbering<[String]> = Numbering()
+  /// By the number of each key, its first statement, or under a monotonic rule the first with the highest value.
+  private var known: [Statement?] = []
   /// The keys of the tentative statements, each with what was known before, and whether its node has sent since.
-  private var tentative: [(node: NodeID, key: [String], before: Statement?, hasSent: Bool)] = []
+  private var tentative: [(node: NodeID, key: Int, before: Statement?, hasSent: Bool)] = []
 
   init(of invariant: RoleInvariant, role: Int) {
     (self.invariant, self.role) = (invariant, role)
   }
 
   /// Takes in a statement; returns the earlier one that it contradicts, if any.
-  func add(_ statement: Statement, for key: [String]) -> Statement? {
+  func add(_ statement: Statement, for words: [String]) -> Statement? {
+    guard known.count < Self.mostKeys else {
+      doubt = doubt ?? "it has \(Self.mostKeys) keys, and later lines were not checked"
+      return nil
+    }
+    let key: Int = Int(keys.number(of: words))
+    if key == known.count { known.append(nil) }
     let before: Statement? = known[key]
     if let before, before.node != statement.node { comparisons += 1 }
     if invariant.isMonotonic {
@@ -55,10 +63,6 @@ final class InvariantLedger {
     } else {
       count += 1
       if let before { return before.value == statement.value ? nil : before }
-    }
-    guard before != nil || known.count < Self.mostKeys else {
-      doubt = doubt ?? "it has more than \(Self.mostKeys) keys, and later ones were not checked"
-      return nil
     }
     known[key] = statement
     if invariant.isPerNode { tentative.append((statement.node, key, before, false)) }

@@ -13,7 +13,7 @@ final class InvariantProbes {
   /// The commands of one server.
   private struct Probe {
     var isDue: Bool = false
-    /// The commands that have not ended, by their numbers on the host, and the life of the program beside which they run.
+    /// The commands that have not ended, by their numbers on the host, and the life of the server beside them.
     var running: [(number: Int, words: [String])] = []
     var life: UInt64 = 0
     var lastStart: Int64?

@@ -91,7 +91,7 @@ final class InvariantWatch {
     _ line: String, in step: ProgramStep, by ledgers: [InvariantLedger], of node: HostedNode,
     at now: Int64
   ) -> Bool {
-    // Masking keeps a line's length. A part of a secret could not be recognised, so quotes are cut from the masked line.
+    // A part of a secret could not be recognised, so quotes are cut from the masked line, which has the same length.
     let (bytes, masked): ([UInt8], [UInt8]) = (Array(step.unmasked(line).utf8), Array(line.utf8))
     var isMatched: Bool = false
     for ledger in ledgers {

@@ -58,17 +58,24 @@ struct NodeRunner {
     node.commands.follow(step)
     judgeSymptoms(in: activity, of: node)
     activity.end = judgeEnd(in: step, of: node, at: now)
+    activity.wake = followDuties(
+      of: node, after: hostStep, at: now, besides: [nextCheck, nextProbe, restart])
+    return activity
+  }
+
+  /// Attends to what goes on beside a node's program; returns when the node has to run again, for that or `others`.
+  private func followDuties(
+    of node: HostedNode, after hostStep: HostStep, at now: Int64, besides others: [Int64?]
+  ) -> Int64? {
+    let step: ProgramStep = hostStep.program
     let rollout: Int64? = node.rollout.follow(hostStep, at: now, in: cluster)
     let change: Int64? = cluster.repeatChanges(on: node, at: now)
     let nextLook: Int64? = node.reassessment.follow(at: now, patience: options.patience)
     let test: Int64? =
       node.client?.follow(step, at: now) ?? node.composer?.follow(step, of: node, at: now)
-    let start: Int64? = node.nextStartCheck(after: now)
-    let wakes: [Int64?] = [
-      step.wake, start, nextCheck, nextProbe, nextLook, test, restart, rollout, change,
-    ]
-    activity.wake = node.faults.strike(at: now, wake: wakes.lazy.compactMap { $0 }.min())
-    return activity
+    let wakes: [Int64?] =
+      [step.wake, node.nextStartCheck(after: now), nextLook, test, rollout, change] + others
+    return node.faults.strike(at: now, wake: wakes.lazy.compactMap { $0 }.min())
   }
 
   /// A step of a node whose processes are paused; all checks, signals and commands wait for them.

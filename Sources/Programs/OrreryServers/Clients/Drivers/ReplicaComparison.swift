@@ -115,7 +115,8 @@ final class ReplicaComparison {
     }
     let nodes: [NodeID] = places.map { servers[$0] }
     let detail: String =
-      "\(nodes[0]) and \(nodes[1]) still differ \(ProcessFaults.words(for: (lastAnswer - start).count)) after the final reads: \(words)"
+      "\(nodes[0]) and \(nodes[1]) still differ \(ProcessFaults.words(for: (lastAnswer - start).count)) "
+      + "after the final reads: \(words)"
     let odd: NodeID = nodes[
       rounds.last.count { StateDifference.areEqual($0, rounds.last[places[1]]) } > 1 ? 0 : 1]
     cluster.verdicts.alsoFail(

@@ -1,3 +1,4 @@
+import Determinism
 import Histories
 import Text
 
@@ -19,14 +20,13 @@ enum StateDifference {
     guard one.line != other.line else { return nil }
     let place: String = path.isEmpty ? "" : " at \(path.clipped(to: longestQuote))"
     if let own = one.members, let others = other.members {
-      let byKey: [String: JSON] = Dictionary(others.map { ($0.key, $0.value) }) { first, _ in first
-      }
       let keys: [[String]] = [own, others].map { $0.map { JSON.text($0.key).line } }
       if let words = surplus(keys[0], keys[1], of: names) { return words + place }
-      return own.lazy.compactMap { key, value in
-        byKey[key].flatMap {
-          words(between: value, and: $0, of: names, at: path.isEmpty ? key : "\(path).\(key)")
-        }
+      return zip(own.sorted { $0.key < $1.key }, others.sorted { $0.key < $1.key }).lazy.compactMap
+      { one, other in
+        words(
+          between: one.value, and: other.value, of: names,
+          at: path.isEmpty ? one.key : "\(path).\(one.key)")
       }.first
     }
     if case .list(let own) = one, case .list(let others) = other {
@@ -38,7 +38,8 @@ enum StateDifference {
         ?? "the length\(place) is \(own.count) on \(names.0), and \(others.count) on \(names.1)"
     }
     return
-      "\(names.0) has \(one.line.clipped(to: longestQuote))\(place), and \(names.1) has \(other.line.clipped(to: longestQuote))"
+      "\(names.0) has \(one.line.clipped(to: longestQuote))\(place), "
+      + "and \(names.1) has \(other.line.clipped(to: longestQuote))"
   }
 
   /// A clause about the items that only one side has; nil if there are none.
@@ -46,8 +47,10 @@ enum StateDifference {
     -> String?
   {
     for (having, lacking, owners) in [(one, other, names), (other, one, (names.1, names.0))] {
-      let known: Set<String> = Set(lacking)
-      let extra: [String] = having.filter { !known.contains($0) }
+      var known: Numbering<String> = Numbering()
+      for item in lacking { _ = known.number(of: item) }
+      let count: Int = known.elements.count
+      let extra: [String] = having.filter { known.number(of: $0) >= count }
       guard let first = extra.first else { continue }
       return "\(owners.1) lacks \(first.clipped(to: longestQuote))"
         + (extra.count > 1 ? " and \(extra.count - 1) more" : "") + " of what \(owners.0) has"
