@@ -1,6 +1,6 @@
 """A store and a driver for set, lin-kv and txn-list-append: `damage.py server|driver FLAW`.
 
-n1 has all data. The driver tells it which server it stands for, so that n2 can seem to have diverged.
+n1 has all data, and the others relay to it. It learns which server was asked, so that n2 can seem to have diverged.
 """
 import json
 import os
@@ -70,6 +70,9 @@ def serve():
     while True:
         with listener.accept()[0] as client:
             request = json.loads(client.makefile().readline())
+            if os.environ["ORRERY_NODE"] != "n1":
+                client.sendall(json.dumps(ask("n1", request)).encode())
+                continue
             print("got", request["type"], request.get("key"), request.get("padding"), flush=True)
             client.sendall(json.dumps(apply(request, log)).encode())
 
@@ -80,9 +83,13 @@ def perform(request):
         sys.exit("not the primary")
     if flaw == "corrupt" and request["type"] == "read":
         return {"type": "corrupt", "text": "a page of zeros"}
+    return ask(server, {**request, "server": server})
+
+
+def ask(server, request):
     try:
-        with socket.create_connection(("n1", 7000), 0.3) as link:
-            link.sendall(json.dumps({**request, "server": server}).encode() + b"\n")
+        with socket.create_connection((server, 7000), 0.3) as link:
+            link.sendall(json.dumps(request).encode() + b"\n")
             return json.loads(link.makefile().read())
     except (OSError, ValueError):
         return {"code": 13}

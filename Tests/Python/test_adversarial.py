@@ -66,10 +66,7 @@ def test_max_down_holds(lab, faults, most):
     assert max(counts) == most
 
 
-@pytest.mark.parametrize("faults", [
-    pytest.param({"preset": "adversarial"}, marks=pytest.mark.xfail(
-        strict=True, reason="a start of five times the free calls does not halve a single server's restarts")),
-    {"preset": "production", "mix": "restarts"}])
+@pytest.mark.parametrize("faults", [{"preset": "adversarial"}, {"preset": "production", "mix": "restarts"}])
 @pytest.mark.slow
 def test_a_costly_start_makes_restarts_rarer(lab, faults):
     def restarts(calls):
@@ -93,3 +90,9 @@ def test_a_crash_at_time_zero_ends_on_time(lab):
                          ids=lambda path: f"{path.parent.name}/{path.stem}")
 def test_a_swarm_gets_as_far_as_asking_for_permission(lab, swarm):
     assert "--allow" in lab.orrery(f"fuzz {swarm} --runs 1", 64)
+
+
+def test_some_faults_hit_one_link_in_one_direction(lab):
+    idle(lab, {"preset": "adversarial"})
+    logs = [lab.orrery(f"run s.json5 --allow-scenario --seed {seed} --log") for seed in range(1, 7)]
+    assert any(re.search(r"clog \{n\d\} -o> \{n\d\} for", log) for log in logs)

@@ -74,9 +74,16 @@ def test_a_workload_that_was_never_drawn_is_named_with_its_checker(lab):
     clients = [{"count": 1, "workload": name, "rate": 2, "command": ["/usr/bin/python3", "-S", "driver.py"]}
                for name in ["unique-ids", "lin-kv"]]
     scenario(lab, clients=clients[0], varies={"clients": clients})
-    text = lab.orrery(f"{FUZZ} --seed 1 --runs 1 --jobs 1")
+    text = lab.orrery(f"{FUZZ} --seed 2 --runs 1 --jobs 1")
     assert "never drawn for clients: workload=lin-kv so these checkers never ran: linearizable" in text
     assert "reached client operations" in text and "per CPU-min client operations" in text
+
+
+def test_the_seed_decides_which_value_a_campaign_begins_with(lab):
+    scenario(lab, varies={"clients.env.A": ["a", "b"]})
+    undrawn = {records(lab, f"{FUZZ} --seed {seed} --runs 1 --jobs 1")[-1]["untested"][0]["values"][0]
+               for seed in range(1, 7)}
+    assert undrawn == {"clients.env.A=a", "clients.env.A=b"}
 
 
 def test_a_repeated_leader_line_and_that_of_the_boot_are_no_change(lab):

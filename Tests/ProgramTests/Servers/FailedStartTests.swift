@@ -84,7 +84,8 @@ import Testing
 
   @Test func `a server that exits at each start is told with its code and its cause`() throws {
     let detail: String = try detail(in: bench("absent", role: "restart: true, ready: { port: 1 }"))
-    #expect(detail.contains(/code 127 at the last of 3 .* absent is not installed/), "\(detail)")
+    #expect(
+      detail.contains(/code 127; .* absent is not installed.* same way at 3 starts/), "\(detail)")
   }
 
   @Test(arguments: [

@@ -19,7 +19,7 @@ import Testing
     ),
     (
       "exits 0", "sleeps 3", "restart: true, ready: { port: 1 }", "cluster-starts",
-      "exited with code 3 at the last of"
+      "exited with code 3; it ended in the same way at 3 starts"
     ),
     ("idle", "sleeps 3", #"files: ["absent"]"#, "cluster-starts", "cannot read absent"),
     ("fills", "sleeps 3", "", "server-keeps-running", "after its files had reached disk_mib"),
