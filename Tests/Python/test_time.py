@@ -1,7 +1,9 @@
 """A busy program sees time pass, finite work stays cheap, and a limit of real time is no finding."""
 import json
 import re
+import resource
 import subprocess
+import time
 
 import pytest
 
@@ -58,6 +60,25 @@ int main(int count, char **words) {
   return 1;
 }"""
 
+# `bursts ROUNDS COUNT` computes so many times between two calls, and then spins until a sleeping thread releases it.
+BURSTS = r"""
+#include <pthread.h>
+#include <stdlib.h>
+#include <unistd.h>
+static volatile unsigned long state = 1, is_released;
+static void *release(void *unused) { usleep(100000), is_released = 1; return 0; }
+int main(int count, char **words) {
+  pthread_t other;
+  pthread_create(&other, 0, release, 0), usleep(1000);
+  for (int burst = atoi(words[2]); burst > 0; burst--) {
+    unsigned long bits = state;
+    for (long round = atol(words[1]); round > 0; round--) bits ^= bits << 13, bits ^= bits >> 7, bits ^= bits << 17;
+    state = bits, access(".", F_OK);
+  }
+  if (is_released) return 1;
+  while (!is_released) {}
+}"""
+
 
 def python(lab, name, text):
     lab.write(name, PRELUDE + text)
@@ -109,6 +130,21 @@ def test_only_a_long_or_heavy_loop_lets_a_timer_fire(lab, words, code):
     subprocess.run(["gcc", "-w", "-o", "busy", "busy.c"], cwd=lab.folder, check=True)
     scenario(lab, ["./busy", *words.split()])
     assert ("exited with code 1" in run(lab, code)) == bool(code)
+
+
+@pytest.mark.slow
+def test_the_search_for_spins_backs_off_and_still_finds_one(lab):
+    lab.write("bursts.c", BURSTS)
+    subprocess.run(["gcc", "-O1", "-pthread", "-o", "bursts", "bursts.c"], cwd=lab.folder, check=True)
+    # A burst takes about 20 ms, which is long enough to be interrupted. Only a search can end the final spin.
+    scenario(lab, ["./bursts", "10000000", "150"], spin_limit="1h")
+    before, start = resource.getrusage(resource.RUSAGE_CHILDREN).ru_nvcsw, time.monotonic()
+    lab.orrery("fuzz s.json5 --allow-scenario --jobs 1 --seeds 1..1 --run-timeout 120s")
+    # Each ptrace stop causes one or two voluntary context switches, and a vain search takes over 128 stops.
+    switches = resource.getrusage(resource.RUSAGE_CHILDREN).ru_nvcsw - before
+    # The watchdog adds one every 4 ms of real time, however loaded the machine is.
+    switches -= int((time.monotonic() - start) / 0.004)
+    assert switches < 20_000
 
 
 @pytest.mark.slow
