@@ -248,7 +248,7 @@ struct JavaScriptRunnerTests {
   @Test(arguments: [
     ("npx mocha test", "npx mocha test --require=./.orrery/test/listener.cjs"),
     ("npx -w shop mocha", "npx -w shop mocha"), ("mocha --version", "mocha --version"),
-    ("node node_modules/.bin/jest -i", "node node_modules/.bin/jest -i --verbose"),
+    ("node node_modules/.bin/jest -i", "node node_modules/.bin/jest -i --verbose=true"),
     ("vitest run", "vitest run --reporter=verbose"),
     ("vitest --reporter=dot", "vitest --reporter=dot"), ("node --test", "node --test"),
   ])

@@ -32,6 +32,23 @@ struct SuitePlanTests {
     #expect(files.first { $0.name == "selection" }?.text == "a.rb\tadds (2)\na.rb\tadds\n")
   }
 
+  @Test(arguments: [("29.3.1", false), ("29.5.0", true), ("30.0.0-alpha.1", true), ("", false)])
+  func onlyANewJestShuffles(version: String, expected: Bool) {
+    let named = RunnerCommands.namingEveryTest(in: ["jest", "--verbose"])
+    #expect(JestShuffle.isMarked(JestShuffle.marking(named) { version }) == expected)
+    #expect(JestShuffle.marking(["mocha"]) { version } == ["mocha"])
+  }
+
+  @Test func aFilterMatchesNamesLiterally() {
+    let selecting = plan(.usual, selecting: [TestName("cart › a+b (2)")])
+    #expect(
+      selecting.adjusting(["jest", "--showSeed=true"]).last
+        == #"--testNamePattern=^(cart a\+b \(2\)|cart a\+b)$"#)
+    #expect(
+      plan(.usual, selecting: [TestName("T#test_a")]).adjusting(["ruby", "a_test.rb"])
+        == ["/usr/bin/env", "SEED=0", "ruby", "a_test.rb", "-n", "/^(T#test_a)$/"])
+  }
+
   @Test func aSelectionWithoutFunctionsSelectsNoProgram() {
     let text = LaunchScript.settings(for: plan(.usual, selecting: [TestName("it's $(x)")])).text
     #expect(text == "plan_selects() {\n  case $1 in\n    *) return 1 ;;\n  esac\n}\n")
@@ -49,6 +66,8 @@ struct SuitePlanTests {
     ("make GOFLAGS=-v", "make GOFLAGS=-v GOFLAGS=-shuffle=7 -v"),
     ("env -u GOFLAGS make", "env -u GOFLAGS make"),
     ("uv run -m pytest", "uv run -m pytest"), ("jest", "jest"),
+    ("npm t -- --showSeed=true", "npm t -- --showSeed=true --randomize --seed=7"),
+    ("jest --seed=3 --showSeed=true", "jest --seed=3 --showSeed=true"),
   ])
   func optionsShuffle(command: String, expected: String) {
     #expect(plan(.hashed(seed: 7)).adjusting(words(command)).joined(separator: " ") == expected)
@@ -57,6 +76,7 @@ struct SuitePlanTests {
   @Test(arguments: [
     ("uv run -m pytest", true), ("python manage.py test", true), ("env A=1 go test", true),
     ("npx mocha", true), ("mocha -- a.js", false), ("cargo test", false), ("make test", false),
+    ("ruby -Itest a_test.rb", true), ("ruby a_test.rb -n test_x", false), ("jest", false),
   ])
   func someRunnersSelect(command: String, expected: Bool) {
     #expect(SuitePlan.canSelect(in: words(command)) == expected)

@@ -1,10 +1,14 @@
 """`orrery test` runs tests in other orders and Go's packages at once, and names the test that pollutes another."""
+import os
 import shlex
+import shutil
+import subprocess
 import sys
 
 import pytest
 
 from runner_suites import needs, run_suite
+from test_java_runners import maven_files
 
 pytestmark = pytest.mark.slow
 
@@ -115,3 +119,89 @@ def test_rspec(lab):
 end
 """
     check(flaky(lab, {"spec/a_spec.rb": text}, "rspec"), "cart total", "cart rates")
+
+
+def fails_natively(lab, cause):
+    return subprocess.run(cause["native_command"], shell=True, cwd=lab.folder, capture_output=True).returncode == 1
+
+
+def test_a_failure_in_the_usual_order_names_its_polluter(lab):
+    text = PYTHON_SUITE.replace("test_1_total", "test_5_total")
+    causes = flaky(lab, {"test_a.py": text}, f"{PYTEST} test_a.py", runs=4)
+    check(causes, "test_a.py::T::test_5_total", "test_3_rates")
+    assert fails_natively(lab, causes["test_a.py::T::test_5_total"])
+
+
+@needs("jest", "npm")
+@pytest.mark.parametrize("command", ["jest", "npm test"])
+def test_jest(lab, command):
+    version = subprocess.check_output(["jest", "--version"], text=True)
+    if [int(part) for part in version.split(".")[:2]] < [29, 5]:
+        pytest.skip("Jest shuffles since 29.5")
+    text = """let rates = 0;
+describe("cart", () => {
+  it("total (net)", () => expect(rates).toBe(0));
+  it("idle", () => {});
+  it("rates", () => { rates += 1; });
+});
+"""
+    package = '{"scripts": {"test": "jest"}, "jest": {"transform": {}}}'
+    causes = flaky(lab, {"a.test.js": text, "package.json": package}, command, runs=8)
+    check(causes, "cart › total (net)", "cart › rates")
+    assert fails_natively(lab, causes["cart › total (net)"])
+
+
+MINITEST = """require "minitest/autorun"
+class Cart < Minitest::Test
+  def test_total = assert_nil($rates)
+  def test_idle = pass
+  def test_rates = $rates = 1
+end
+"""
+
+
+@needs("ruby")
+def test_minitest(lab):
+    causes = flaky(lab, {"cart_test.rb": MINITEST}, "ruby cart_test.rb", runs=12, vary="order,random-bytes")
+    check(causes, "Cart#test_total", "Cart#test_rates")
+    assert fails_natively(lab, causes["Cart#test_total"])
+
+
+@needs("ruby")
+def test_random_numbers_that_minitest_seeds_are_no_order(lab):
+    text = MINITEST.replace("assert_nil($rates)", "assert(rand < 0.6)")
+    causes = flaky(lab, {"cart_test.rb": text}, "ruby cart_test.rb", runs=16, vary="order,random-bytes")
+    assert causes["Cart#test_total"]["kinds"] == ["random-bytes"]
+
+
+@needs("g++")
+@pytest.mark.skipif(not os.path.exists("/usr/include/gtest/gtest.h"), reason="not installed: libgtest-dev")
+def test_googletest(lab):
+    lab.write("a.cc", """#include <gtest/gtest.h>
+int rates;
+TEST(Cart, Total) { EXPECT_EQ(rates, 0); }
+TEST(Cart, Rates) { rates++; }
+""")
+    subprocess.run([shutil.which("g++"), "a.cc", "-lgtest", "-lgtest_main", "-o", "a"], cwd=lab.folder, check=True)
+    causes = flaky(lab, {}, "./a", runs=8)
+    assert [cause["kinds"] for cause in causes.values()] == [["order"]] and "Total" in next(iter(causes))
+
+
+@needs("prove")
+def test_prove(lab):
+    files = {"t/a.t": 'use Test::More tests => 1; ok(!-e "rates", "total");',
+             "t/b.t": 'use Test::More tests => 1; ok(open(my $file, ">", "rates"), "rates");'}
+    [cause] = flaky(lab, files, "prove t").values()
+    assert cause["kinds"] == ["order"] and fails_natively(lab, cause)
+
+
+@needs("mvn", "javac")
+@pytest.mark.timeout(900)
+def test_maven(lab):
+    files = {name: text for name, text in maven_files(lab).items() if not name.endswith(".java")}
+    for name, body in {"A": 'Assert.assertNull(System.getProperty("rates"));',
+                       "B": 'System.setProperty("rates", "1");'}.items():
+        files[f"src/test/java/{name}Test.java"] = (
+            f"import org.junit.*;\npublic class {name}Test {{ @Test public void run{name}() {{ {body} }} }}\n")
+    [cause] = flaky(lab, files, "mvn -s settings.xml test").values()
+    assert cause["kinds"] == ["order"] and fails_natively(lab, cause)

@@ -10,7 +10,11 @@ struct OrderOptions {
 
   /// Orders a command without wrappers; nil if its runner has no such option, or the user has chosen an order.
   init?(for inner: [String], in order: RunOrder) {
-    guard let seed = order.shuffleSeed, !inner.hasOption(Self.choices) else { return nil }
+    // Minitest always shuffles, so without a fixed seed any change of a run could change its order.
+    let usualSeed: UInt32? = Minitest.mayBeStarted(by: inner) ? 0 : nil
+    guard let seed = order.shuffleSeed ?? usualSeed, !inner.hasOption(Self.choices) else {
+      return nil
+    }
     let isReversed: Bool = order == .reversed
     command = inner
     if CTest.isStarted(by: inner) {
@@ -27,6 +31,8 @@ struct OrderOptions {
     } else if Prove.isStarted(by: inner), !inner.hasOption(["-s", "--state", "--rules"]) {
       insert([isReversed ? "--reverse" : "--shuffle"], after: 0)
       isRepeatable = isReversed
+    } else if JestShuffle.isMarked(inner) {
+      command += ["--randomize", "--seed=\(seed)"]
     } else if Self.startsVitest(inner) {
       command += ["--sequence.shuffle", "--sequence.seed=\(seed)"]
     } else if Minitest.mayBeStarted(by: inner) || inner[0].programName == "rake" {
@@ -42,6 +48,7 @@ struct OrderOptions {
     "--schedule-random", "-Dsurefire.runOrder", "--order-by", "--random-order", "--reverse-order",
     "--random-order-seed", "--shuffle", "--reverse", "--sequence.shuffle", "--sequence.seed",
     "--sequence.shuffle.files", "--sequence.shuffle.tests", "--no-sequence.shuffle", "--seed",
+    "--randomize", "--no-randomize",
   ]
 
   /// Whether Vitest gets the words that are appended to a command.

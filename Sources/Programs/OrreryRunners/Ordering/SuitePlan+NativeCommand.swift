@@ -49,7 +49,10 @@ extension SuitePlan {
     } else {
       let options: OrderOptions? = OrderOptions(for: inner, in: order)
       assignments = options?.assignments ?? []
-      command = options?.isRepeatable == true ? options?.command : nil
+      let filter: [String]? = NameFilter(for: inner)?.words(selecting: tests)
+      let ordered: [String]? = options?.isRepeatable == true ? options?.command : nil
+      let whole: [String]? = order == .usual && JestShuffle.isMarked(inner) ? inner : ordered
+      command = whole.map { JestShuffle.unmarked($0) + (filter ?? []) }
     }
     return command.map { (assignments.isEmpty ? [] : ["env"] + assignments) + wrappers + $0 }
   }

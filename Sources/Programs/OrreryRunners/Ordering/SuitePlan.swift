@@ -59,9 +59,9 @@ package struct SuitePlan: Hashable, Sendable {
     ]
   }
 
-  /// Returns a run's command with the options that the order needs.
+  /// Returns a run's command with the options that the order and the selection need.
   package func adjusting(_ command: [String]) -> [String] {
-    guard order != .usual, !command.isEmpty else { return command }
+    guard !command.isEmpty else { return command }
     let wrapped: WrappedCommand = WrappedCommand(command)
     var wrappers: [String] = []
     for wrapper in wrapped.wrappers {
@@ -73,13 +73,18 @@ package struct SuitePlan: Hashable, Sendable {
       let change: EnvironmentChange = EnvironmentChange(setting: inner.filter { $0.contains("=") })
       return wrappers + inner + assignments(after: change)
     }
-    guard let options = OrderOptions(for: inner, in: order) else { return wrappers + inner }
+    let filter: [String] = NameFilter(for: inner)?.words(selecting: selection) ?? []
+    guard let options = OrderOptions(for: inner, in: order) else {
+      return wrappers + inner + filter
+    }
     return EnvironmentChange(setting: options.assignments).words + wrappers + options.command
+      + filter
   }
 
   /// Whether the runner of a command obeys `selection`, and keeps the selected tests in their relative order.
   ///
-  /// Rust's shuffle depends on the set of tests, so Cargo does that only in the usual order.
+  /// Rust's shuffle depends on the set of tests, so Cargo does that only in the usual order. Behind a script, a
+  /// runner is known only by the options that Orrery has added.
   package static func canSelect(in typed: [String], under order: RunOrder = .reversed) -> Bool {
     guard !typed.isEmpty else { return false }
     let wrapped: WrappedCommand = WrappedCommand(typed)
@@ -89,6 +94,7 @@ package struct SuitePlan: Hashable, Sendable {
       return wrapped.environment != nil
     }
     return Pytest.isStarted(by: inner) || Unittest.isStarted(by: inner)
+      || NameFilter(for: inner) != nil
       || Listener.isLoaded(by: wrapped.innerNamingEveryTest { _ in nil })
   }
 

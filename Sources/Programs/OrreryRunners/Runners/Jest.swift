@@ -13,7 +13,9 @@ struct Jest: Runner {
   /// The title of the report about a file that could not run, which Jest's count of tests leaves out.
   private static let failedFile: String = "Test suite failed to run"
   private static let exitNotice: String = "process.exit called with "
-  private static let separator: String = " › "
+  static let separator: String = " › "
+  /// `--verbose`, in a spelling by which a command such as `npm test` can later be known to start Jest.
+  static let verboseOption: String = "--verbose=true"
 
   /// What is known about one file of tests.
   private struct File {
@@ -55,7 +57,9 @@ struct Jest: Runner {
   }
 
   static func namingEveryTest(in command: [String]) -> [String] {
-    command.hasOption(["--verbose", "--no-verbose", "--"]) ? command : command + ["--verbose"]
+    let isRefused: Bool =
+      command.hasOption(["--no-verbose", "--"]) || command.contains("--verbose=false")
+    return isRefused || command.contains(verboseOption) ? command : command + [verboseOption]
   }
 
   mutating func read(_ line: OutputLine, into transcript: inout Transcript) {

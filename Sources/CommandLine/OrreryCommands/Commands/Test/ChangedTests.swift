@@ -36,7 +36,7 @@ struct ChangedTests {
     else {
       return nil
     }
-    guard SuitePlan.canSelect(in: context.arguments.words, under: .usual) else {
+    guard TestRunner.canSelect(in: context.arguments.words, under: .usual) else {
       throw Self.failure(
         "cannot choose the tests of this command\n  give your test runner a filter instead")
     }

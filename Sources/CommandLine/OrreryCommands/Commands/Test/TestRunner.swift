@@ -25,6 +25,18 @@ struct TestRunner {
     (command, self.environment, self.context) = (WrappedCommand(words), environment, context)
   }
 
+  /// Whether the runner of the user's command can run a selection of its tests in some order.
+  static func canSelect(in words: [String], under order: RunOrder) -> Bool {
+    SuitePlan.canSelect(in: words, under: order)
+      || SuitePlan.canSelect(in: namingEveryTest(words), under: order)
+  }
+
+  /// The user's command with the options that Orrery adds for its runner.
+  static func namingEveryTest(_ words: [String]) -> [String] {
+    let command: WrappedCommand = WrappedCommand(words)
+    return command.wrappers.flatMap(\.words) + innerNamingEveryTest(of: command)
+  }
+
   /// Builds and installs on the user's machine what the command needs.
   func prepare() throws(CommandFailure) -> Prepared {
     // The wrappers' words in a run, and those of them that an installation needs before it.
@@ -37,7 +49,7 @@ struct TestRunner {
       wrappers += words
       if wrapper.kind != .limit { launchers += wrapper.kind == .uv ? words : wrapper.words }
     }
-    var named: [String] = command.innerNamingEveryTest(scripts: Self.packageScript)
+    var named: [String] = Self.innerNamingEveryTest(of: command)
     if ToxInstall.accepts(command.inner) {
       named = try ToxInstall.command(
         for: named, behind: launchers,
@@ -90,15 +102,9 @@ struct TestRunner {
     return nil
   }
 
-  /// Returns a script of the `package.json` in the current folder, or else of the nearest one above it.
-  private static func packageScript(named name: String) -> String? {
-    let parts: [Substring] = FileManager.default.currentDirectoryPath.split(separator: "/")
-    let path: String? = (0...parts.count).reversed().lazy.map { count in
-      "/" + (parts[..<count] + ["package.json"]).joined(separator: "/")
-    }.first(where: MachinePath.isFile)
-    guard let path, let data = FileManager.default.contents(atPath: path),
-      let document = try? JSON5Parser.parse(SourceText(bytes: Array(data), file: path))
-    else { return nil }
-    return document[["scripts", name]]?.scalar
+  private static func innerNamingEveryTest(of command: WrappedCommand) -> [String] {
+    JestShuffle.marking(
+      command.innerNamingEveryTest(scripts: NodePackages.script),
+      version: NodePackages.versionOfJest)
   }
 }

@@ -36,7 +36,16 @@ extension CauseSearch {
 
   /// Looks in the usual order for the test that sets up what the failed one needs.
   private mutating func causeOfFailureAlone(_ test: TestName) -> FailureCause {
-    attempt { $0.choice.varied.removeAll(where: \.changesEarlierTests) }
+    if !attempt({ $0.choice.varied.removeAll(where: \.changesEarlierTests) }),
+      !lab.reruns.isExhausted, !trial.choice.varied.contains(.focus)
+    {
+      // One test alone has no order.
+      var cause: FailureCause = described(
+        "random numbers, which the runner seeds together with its order",
+        as: [Variation.randomBytes.rawValue])
+      cause.nativeCommand = nativeCommand(running: [test])
+      return cause
+    }
     var usual: Trial = trial
     usual.choice.varied.removeAll(where: \.changesEarlierTests)
     usual.choice.tests = lab.draws.variations.choice.tests
@@ -57,7 +66,9 @@ extension CauseSearch {
       natively: [test])
   }
 
-  private func described(_ text: String, dependingOn others: [TestName], natively tests: [TestName])
+  private func described(
+    _ text: String, dependingOn others: [TestName], natively tests: [TestName]
+  )
     -> FailureCause
   {
     let further: [Variation] = trial.choice.varied.filter { !$0.changesEarlierTests }

@@ -42,6 +42,9 @@ extension CauseSearch {
     }
     guard !lab.reruns.isExhausted else { return unknown }
     other.choice.varied = mending
+    if mending == [.order], let cause = causeInOrder() {
+      return cause
+    }
     selectTest()
     return cause(mendedBy: other)
   }
