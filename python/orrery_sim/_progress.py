@@ -11,7 +11,7 @@ from . import _program
 from ._program import Output
 from ._session import session_of
 from ._subject import Subject
-from ._text import WIDTH, counted
+from ._text import WIDTH, counted, wrap
 
 FIRST_PAINT, FIRST_LINE, LINE_INTERVAL = 1, 10, 30
 
@@ -27,6 +27,7 @@ class Progress:
         self.subject, self.session = subject, session_of(subject.config)
         self.began, self.due = time.monotonic(), FIRST_PAINT if self.session.repaints else FIRST_LINE
         self.painted = ""
+        self.announced: list[str] = []
 
     def run(self, words: list[str], references: list[str], output: Output, label: str, runs: int | None = None) -> None:
         """`label` says what the call is for; it takes the place of the counts unless `runs` is a limit or zero."""
@@ -40,6 +41,7 @@ class Progress:
 
     def show(self, output: Output, label: str, runs: int | None) -> None:
         seconds = int(time.monotonic() - self.began)
+        self.announce(output)
         if seconds < self.due:
             return
         found, made = len(output.progress.get("failing_seeds", [])), output.total("runs")
@@ -55,6 +57,15 @@ class Progress:
         start = "\n" if self.due == FIRST_LINE else ""
         self.session.write(start + self.clip([self.subject.item.name[:22], *parts], WIDTH) + "\n")
         self.due = seconds + LINE_INTERVAL
+
+    def announce(self, output: Output) -> None:
+        """Names a failure at once, since its story may take minutes, and pytest reports only after the last test."""
+        for seed, failure in zip(output.progress.get("failing_seeds", []), output.progress.get("failures", [])):
+            if seed not in self.announced:
+                self.announced.append(seed)
+                self.paint("")
+                text = "".join(filter(str.isprintable, failure))
+                self.session.write("\n" + wrap(f"{self.subject.item.name} fails with seed {seed}: {text}") + "\n")
 
     @staticmethod
     def clip(parts: list[str], width: int) -> str:

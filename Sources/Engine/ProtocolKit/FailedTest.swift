@@ -1,5 +1,13 @@
 /// A test of an external test program that has failed, with what its runner said about the failure.
 package struct FailedTest: Codable, Hashable, Sendable {
+  /// What makes the failure of an ordinary test, which assumes healthy servers, a finding in a run with faults.
+  package enum Verdict: String, Codable, Hashable, Sendable {
+    /// An assertion failed after a fault, and no error explains that.
+    case wrongAnswer = "wrong_answer"
+    /// The test failed when the suite ran again after the heal.
+    case afterHeal = "after_heal"
+  }
+
   /// The words that precede the test's name in a finding.
   package static let namePrefix: String = "failed the test "
   /// The words that separate the test's name from its error in the `kind` of a finding.
@@ -27,6 +35,8 @@ package struct FailedTest: Codable, Hashable, Sendable {
   package var reportName: TestName?
   /// Whether the test failed, passed on a retry, or began and did not end.
   package var status: TestResult.Status = .failed
+  /// Nil unless the test is an ordinary one, and a fault or the heal came before its failure.
+  package var verdict: Verdict?
   /// The number of tests that this stands for, if a run has more failures than get a finding of their own.
   package var furtherTests: Int?
   /// The symptoms that releases up to 0.5.0 gave this failure, where they differ from today's.
@@ -46,9 +56,12 @@ package struct FailedTest: Codable, Hashable, Sendable {
     TestName(occurrence > 1 ? "\(name) (\(occurrence))" : name, in: suite ?? "")
   }
 
+  /// Whether a result of the same run is that of this test.
+  package func isSubject(of result: TestResult) -> Bool { result.id == reportName ?? logName }
+
   /// The failure as a predicate that is the same for every seed; signatures are computed from it.
   package var symptom: String {
-    symptomWithoutError + (error.map { Self.errorPrefix + $0 + fixtureWords } ?? "")
+    symptomWithoutError + (error.map { Self.errorPrefix + $0 + fixtureWords } ?? "") + healWords
   }
 
   /// The symptom of any failure of this test, which is all that releases up to 0.4.0 stored.
@@ -63,15 +76,16 @@ package struct FailedTest: Codable, Hashable, Sendable {
       status == .unfinished
       ? ", which began and did not end"
       : status == .passedOnRetry ? ", which passed on a retry" : ""
-    return fixtureWords + course + (message.map { ": \($0)" } ?? "")
+    return fixtureWords + healWords + course + (message.map { ": \($0)" } ?? "")
   }
 
   /// How the test ended, as a predicate such as `failed, and passed on a retry`.
   package var course: String {
     guard status != .unfinished else { return "began and did not end" }
-    return "failed" + (fixturePhase.map { " in the \($0) of a fixture" } ?? "")
+    return "failed" + (fixturePhase.map { " in the \($0) of a fixture" } ?? "") + healWords
       + (status == .passedOnRetry ? ", and passed on a retry" : "")
   }
 
+  private var healWords: String { verdict == .afterHeal ? " after the heal" : "" }
   private var fixtureWords: String { fixturePhase.map { " in a fixture's \($0)" } ?? "" }
 }

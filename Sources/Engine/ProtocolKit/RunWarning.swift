@@ -3,6 +3,7 @@ package struct RunWarning: Codable, Hashable, Sendable {
   package enum Name: String, Codable, CaseIterable, Sendable {
     case retryStorm = "retry-storm"
     case leak
+    case staleTerm = "stale-term"
   }
 
   package let name: Name

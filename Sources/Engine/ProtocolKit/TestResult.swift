@@ -54,6 +54,10 @@ package struct TestResult: Codable, Hashable, Sendable {
   package var hasMetStall: Bool?
   /// True if Orrery has left the test out of a focused run, whose status is then `skipped`; otherwise nil.
   package var isLeftOut: Bool?
+  /// The first fault that hit while an ordinary test ran, in words; nil if none did.
+  package var fault: String?
+  /// The failure of an ordinary test that faults account for, and that is therefore no finding; nil if it had none.
+  package var expectedError: String?
 
   package init(_ name: String, in group: String = "", status: Status, message: String = "") {
     (self.name, self.group, self.status, self.message) = (name, group, status, message)

@@ -81,7 +81,7 @@ struct PresetContext {
   }
 
   func isJob(_ role: ClusterShape.Role) -> Bool {
-    options?[["programs", role.name, "ready", "exit"]]?.kind == .boolean(true)
+    options?.declaresJob(role.name) == true
   }
 
   /// Whether a group of servers has only one or two nodes, so that the default `max_down` would spare it.
@@ -92,7 +92,19 @@ struct PresetContext {
   }
 }
 
+extension Scenario {
+  /// The roles of real servers that run to their end during the boot, as a migration does.
+  package var jobRoles: [String] {
+    system.roles.map(\.name).filter { system.options?.value.declaresJob($0) == true }
+  }
+}
+
 extension JSON5Value {
+  /// Whether these `system.options` say that a role is a job.
+  fileprivate func declaresJob(_ role: String) -> Bool {
+    self[["programs", role, "ready", "exit"]]?.kind == .boolean(true)
+  }
+
   /// Fills the object under a key; any other value stays, for its reader to refuse.
   func filling(_ key: String, with usual: FaultPreset.Members) -> JSON5Value {
     let own: JSON5Value = self[[key]] ?? .object(of: [])

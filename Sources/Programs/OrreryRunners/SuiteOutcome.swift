@@ -69,6 +69,21 @@ package struct SuiteOutcome {
   /// Whether some test, named or not, has an outcome.
   package func has(_ status: TestResult.Status) -> Bool { tests.contains { $0.status == status } }
 
+  /// Replaces each failure by what a judge makes of it; a test for which that is nil counts as skipped.
+  package mutating func reconsider(by judge: (FailedTest) -> FailedTest?) {
+    failures = failures.compactMap { failure in
+      var failure: TestResults.Failure = failure
+      guard let test = judge(failure.test) else {
+        if let index = tests.firstIndex(where: failure.test.isSubject) {
+          tests[index].status = .skipped
+        }
+        return nil
+      }
+      failure.test = test
+      return failure
+    }
+  }
+
   /// A test's result, with the ID that the test has in the log; the ID is nil if only a JUnit report names the test.
   private struct Entry {
     var result: TestResult

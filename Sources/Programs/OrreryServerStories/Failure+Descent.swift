@@ -14,22 +14,16 @@ extension Failure {
     -> (nodes: [Int], exchanges: [FailedExchange])
   {
     var (nodes, deeper): ([Int], [FailedExchange]) = ([], [])
-    var next: [Int] = culprits(of: exchanges, in: run).filter { node in
-      run.capture.flows.contains { $0.key.client == node && isCall($0, in: run) }
-    }
+    var next: [Int] = culprits(of: exchanges, in: run).filter(run.applications.contains)
     while !next.isEmpty {
       let own: [FailedExchange] = next.flatMap {
         FailedExchange.all(of: $0, in: run, within: period)
       }
-      .filter { isCall($0.flow, in: run) }.sorted { $0.moment < $1.moment }
+      .filter { run.isCall($0.flow) }.sorted { $0.moment < $1.moment }
       (nodes, deeper) = (next + nodes, own + deeper)
       next = culprits(of: own, in: run).filter { !nodes.contains($0) }
     }
     return (nodes, deeper)
-  }
-
-  private static func isCall(_ flow: CapturedFlow, in run: CapturedRun) -> Bool {
-    run.isServer(flow.key.server) && run.role(of: flow.key.server) != run.role(of: flow.key.client)
   }
 
   /// The servers that read one of these requests, and wrote an error or no reply.
@@ -39,5 +33,17 @@ extension Failure {
     }
     .map(\.recipient)
     return Set(servers).sorted().filter(run.isServer)
+  }
+}
+
+extension CapturedRun {
+  /// Whether a connection leads to a server of another role.
+  func isCall(_ flow: CapturedFlow) -> Bool {
+    isServer(flow.key.server) && role(of: flow.key.server) != role(of: flow.key.client)
+  }
+
+  /// The servers that call another role.
+  var applications: [Int] {
+    Set(capture.flows.filter(isCall).map(\.key.client)).sorted().filter(isServer)
   }
 }

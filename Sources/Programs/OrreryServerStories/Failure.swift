@@ -44,7 +44,7 @@ struct Failure {
   /// The requests and connections of the failing nodes that went wrong in the period leading up to the failure, in
   /// order.
   private(set) var failedExchanges: [FailedExchange] = []
-  /// For a liveness failure of clients, the servers that have failed their requests, and those behind them; the deepest
+  /// For a failed test or a liveness failure of clients, the servers that have failed their requests, and those behind them; the deepest
   /// come first.
   private(set) var serversBehind: [Int] = []
   /// The requests and connections of those servers that went wrong, the deepest first.
@@ -74,8 +74,9 @@ struct Failure {
     guard subject?.statements == nil else { return }
     failedExchanges = nodes.flatMap { FailedExchange.all(of: $0, in: run, within: period) }
       .sorted { $0.moment < $1.moment }
-    guard isLiveness, !nodes.contains(where: run.isServer) else { return }
+    guard isLiveness || test != nil, !nodes.contains(where: run.isServer) else { return }
     (serversBehind, exchangesBehind) = Self.descent(from: failedExchanges, in: run, within: period)
+    guard isLiveness else { return }
     // A server that answers with errors is only waiting for its next request.
     waits =
       serversBehind.lazy.compactMap { Self.waits(of: $0, in: run) }.filter { survey, stuck in

@@ -64,6 +64,14 @@ extension ServerStory {
     return steps + testSteps + laterFailures
   }
 
+  /// The timeline entries for the request of an application that the fault made fail, and for the deepest failed one.
+  var stepsBehind: [Step] {
+    [struckExchange, failure.exchangesBehind.first].compactMap(\.self).filter {
+      run.isServer($0.flow.key.client)
+    }
+    .map { ($0.moment, $0.words(to: QuoteLength.full)) }
+  }
+
   /// The timeline entries for when a failed test began and ended, and for its last requests.
   private var testSteps: [Step] {
     guard calls.isEmpty, let node = failure.nodes.first, !run.isServer(node),
@@ -128,6 +136,8 @@ extension ServerStory {
     let end: Moment = failure.waits.map(\.survey.moment).reduce(end, min)
     var exits: [(node: Int, text: String, moments: [Moment])] = []
     for (node, moment, text) in run.capture.exits where moment.event > 0 {
+      // That is the end of the suite's first pass.
+      if node == failure.test?.node, moment < failure.test?.span?.lowerBound ?? .boot { continue }
       let event: TraceEvent = run.events[moment.event - 1]
       guard !event.kind.isOfWorld, since <= event.end, event.start <= end else { continue }
       if let index = exits.firstIndex(where: { $0.text == text }) {

@@ -95,7 +95,10 @@ extension ServerStory {
     let counts: [String] = [
       (unrelated, "could not be linked to the failure"), (idle, "struck nothing"),
     ].filter { $0.0 > 0 }.map { "\(StoryWords.count($0, noun: "fault")) that \($1)" }
-    let rest: [String] = counts.isEmpty ? [] : ["Not shown: \(Sentence.list(counts))."]
+    let origin: String =
+      "This story tells the rerun with that fault alone, whose times may differ from the seed's logs."
+    let rest: [String] =
+      isOfRerun ? [origin] : counts.isEmpty ? [] : ["Not shown: \(Sentence.list(counts))."]
     return Story.Cause(
       fault: named.first.flatMap { name(of: $0.impact) },
       is_needed: named.first?.isNeeded == true,

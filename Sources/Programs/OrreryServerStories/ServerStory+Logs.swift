@@ -122,6 +122,25 @@ extension ServerStory {
     }
   }
 
+  /// The timeline entries for lines that a failing node or an application first logs after the main suspected fault,
+  /// and then repeats, whatever their words or their level.
+  var newRefrainSteps: [Step] {
+    guard let onset = named.first?.impact.moment else { return [] }
+    // A test's runner repeats its errors in a report, which the headline quotes.
+    let nodes: [Int] = (failure.nodes + run.applications).filter { $0 != failure.test?.node }
+    let quoted: [Moment] = errorSteps.map(\.moment)
+    return run.capture.lines.filter {
+      nodes.contains($0.node) && !$0.isFrame && $0.moment <= end
+        && !$0.text.allSatisfy(\.isWhitespace)
+    }
+    .grouped(by: \.shape).filter { alike in
+      // The lines of one step are one event, such as a traceback, however alike they are.
+      onset <= alike[0].moment && alike.contains { $0.moment.event != alike[0].moment.event }
+        && !alike.contains { quoted.contains($0.moment) }
+    }
+    .map { step($0[0], ending: repeats($0.map(\.moment))) }
+  }
+
   /// The distinct errors logged soon after the main suspected fault, by the failing nodes and the nodes that it
   /// affected.
   private func errors(afterFaultIn all: [Line]) -> [Line] {

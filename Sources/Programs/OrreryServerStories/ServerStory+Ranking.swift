@@ -32,12 +32,14 @@ extension ServerStory {
       // The failure itself: where a stuck node waits, its last success, and its failed requests.
       Quota(waitSteps, atMost: 3),
       Quota(failureSteps, atMost: 5),
+      Quota(stepsBehind, atMost: 2),
       // The data that the failure is about: how a lost value travelled, or what a failed assertion names.
       Quota(datumPath, atMost: isLiveness ? 0 : 5),
       Quota(assertedRequests, atMost: 8),
       Quota(mentions, atMost: clue == nil ? 0 : 2),
       // How the programs reacted: the errors that they logged, their exits, and the lost write that an error names.
       Quota(errors, atMost: 3),
+      Quota(newRefrainSteps, atMost: 2),
       Quota(exitSteps, atMost: 2),
       Quota(fileSteps, atMost: 2),
       // The background: the traffic of the operations, what the deciding fault interrupted, and who led.

@@ -58,6 +58,8 @@ struct ServerStory {
   var named: [Suspect] = []
   /// The result of the reruns that searched for the fault which caused the failure; nil if that search was not made.
   @Boxed var check: FaultCheck?
+  /// Whether `run` is not the failing run itself, but its rerun with only the deciding fault.
+  var isOfRerun: Bool = false
   /// The unit in which the failure report writes times; set it to that of the report's space-time diagram before asking
   /// for any text.
   var scale: TimeScale = TimeScale(upTo: 0)

@@ -1,3 +1,4 @@
+import Simulation
 import Determinism
 package import Exploration
 import Histories
@@ -15,12 +16,17 @@ extension Story {
   ) {
     guard let finding = record.outcome.finding, record.evidence != nil else { return nil }
     var servers: ServerStory = ServerStory(of: CapturedRun(record, capture: capture))
-    guard let scope = StoryScope(of: record, along: servers.drawnEvents) else { return nil }
+    guard var scope = StoryScope(of: record, along: servers.drawnEvents) else { return nil }
     let budget: RerunBudget = budget.limited(forCallsPerRun: capture.timedCalls)
     let reruns: StoryReruns = reruns.limited(to: budget)
     let ablation: Ablation? = reruns.ablation(scope.ablationStart)
     servers.nameFaults(
       given: ablation, checkingBy: budget.faultReruns > 0 ? reruns.omittingFaults : nil)
+    if let alone = servers.withOnlyDecidingFault(by: reruns),
+      let own = StoryScope(of: alone.run.record, along: alone.drawnEvents)
+    {
+      (servers, scope) = (alone, own)
+    }
     // Any stall shifts where the faults strike, so beside a fault it would often seem to be needed.
     let stalls: StallVerdict? =
       budget.isThorough || servers.named.isEmpty
@@ -46,13 +52,36 @@ extension Story {
 }
 
 extension ServerStory {
+  /// The story of the rerun that has only the deciding fault; nil unless that is enough, and other faults have struck.
+  fileprivate func withOnlyDecidingFault(by reruns: StoryReruns) -> ServerStory? {
+    guard let check, check.isEnoughAlone == true, let deciding = check.deciding,
+      impacts.contains(where: { $0.hasStruck && $0.entry != deciding }),
+      let (record, capture) = reruns.recording(
+        run.record.plan.entries.indices.filter { $0 != deciding })
+    else { return nil }
+    var alone: ServerStory = ServerStory(of: CapturedRun(record, capture: capture))
+    guard let impact = alone.impacts.first(where: { $0.entry == deciding }) else { return nil }
+    (alone.check, alone.isOfRerun) = (check, true)
+    alone.named = [Suspect(impact: impact, reason: "reruns blame it", isNeeded: check.isNeeded)]
+    alone.faults.name([deciding])
+    return alone
+  }
+
   /// The headline and the reasons of the failure report for a failed test; nil if no failed assertion is known.
   fileprivate var testVerdict: (headline: String, reasons: [String])? {
     guard let test = failure.test, let assertion = test.assertion else { return nil }
-    let course: String = run.record.outcome.finding?.subject?.test?.course ?? "failed"
+    let failed: FailedTest? = run.record.outcome.finding?.subject?.test
+    let course: String = failed?.course ?? "failed"
+    let reason: String =
+      switch failed?.verdict {
+      case .wrongAnswer: "A fault may give a test an error, but must not give it a wrong answer."
+      case .afterHeal:
+        "Once the faults have healed and the servers are ready, every test must pass again."
+      case nil: "A test must pass under every fault of its scenario."
+      }
     return (
       "\(test.name) \(course): \(assertion)" + (test.place.map { " (\($0))" } ?? ""),
-      ["A test must pass under every fault of its scenario."]
+      [reason]
     )
   }
 

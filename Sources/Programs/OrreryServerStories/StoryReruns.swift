@@ -12,6 +12,8 @@ package struct StoryReruns {
   package var ablation: (_ since: Instant) -> Ablation? = { _ in nil }
   /// Reruns the seed without some faults.
   package var omittingFaults: FaultCheck.Rerun = { _ in nil }
+  /// Records the failing run without some faults, with the same finding as its first; nil if that does not show.
+  package var recording: (_ omitted: [Int]) -> (RunRecord, RunCapture)? = { _ in nil }
   /// Repeats the failing run with only some of its injected thread stalls.
   package var allowingStalls: StallCheck<CapturedStall>.Rerun = { _ in nil }
 
@@ -22,6 +24,7 @@ package struct StoryReruns {
   func limited(to budget: RerunBudget) -> StoryReruns {
     var limited: StoryReruns = StoryReruns()
     if budget.isThorough { limited.ablation = ablation }
+    limited.recording = recording
     limited.omittingFaults = Self.limit(omittingFaults, to: budget.faultReruns)
     limited.allowingStalls = Self.limit(allowingStalls, to: budget.stallReruns)
     return limited

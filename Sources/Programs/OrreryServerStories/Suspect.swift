@@ -36,7 +36,7 @@ extension ServerStory {
       ? (isAboutTime ? ofClocks : []) + ofStuckConnections + ofServersBehind + ofFailedExchanges
         + byTime + ofDatum
       : ofDatum + ofClue + (trail?.datum.call.hasSucceeded == true ? [] : ofOperations) + ofFiles
-        + ofRepeatedWrite
+        + ofRepeatedWrite + ofServersBehind + ofApplicationsInTest
         + ofFailedExchanges + byTime
     var known: Set<Int> = []
     return
@@ -117,6 +117,17 @@ extension ServerStory {
       + culprits(
         of: Array(failure.exchangesBehind.prefix(1)),
         because: "it struck a request of the server that the clients call")
+  }
+
+  /// The faults that struck a request of any application while the failed test ran, the last first.
+  private var ofApplicationsInTest: [Suspect] {
+    guard failure.test?.span != nil else { return [] }
+    let all: [FailedExchange] = run.applications.flatMap {
+      FailedExchange.all(of: $0, in: run, within: failure.period)
+    }
+    return culprits(
+      of: all.sorted { $0.moment < $1.moment }.suffix(Self.mostTracedExchanges).reversed(),
+      because: "it struck a request of the application while the test ran")
   }
 
   /// The faults that struck a request of the operations that show the violation.

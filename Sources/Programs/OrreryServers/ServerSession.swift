@@ -84,6 +84,7 @@ extension ServerSession: Hosts, LoggingHosts {
     guard let node = booted(id) else { return HostLoss(items: [], isTorn: false) }
     stopPrograms(of: id)
     node.diskTrouble.notePowerLoss()
+    node.hasLostPower = true
     let (items, isTorn) = node.host.losePower(seed: seed, tears: tears)
     if !items.isEmpty { cluster.reach.count(ReachTally.Measure.unsyncedLosses.rawValue) }
     return HostLoss(items: items, isTorn: isTorn)

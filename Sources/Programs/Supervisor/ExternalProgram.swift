@@ -57,6 +57,8 @@ package struct ProgramStep: Sendable {
   package var stalledTests: [String] = []
   /// Whether the program has paused because its first test begins, as `MachineConditions.sharesStart` asks.
   package var hasBegunTests: Bool = false
+  /// What a test runner has just begun, where it has paused as `MachineConditions.pausesAtTests` asks.
+  package var testStages: [TestStage] = []
   /// The function and the thread in which the program exceeded its limit of processor time, `ProgramLimits.spin`.
   package var spinningPlace: String?
   /// The threads of a deadlock, each of which waits without a timeout for a lock that the next one holds.

@@ -76,7 +76,9 @@ final class SupervisedProgram: ExternalProgram {
   private func runThreads() -> ProgramInstant? {
     let (clock, scheduler) = (kernel.clock, kernel.scheduler)
     while kernel.failure == nil {
-      if !kernel.streams.step.failpoints.isEmpty || kernel.streams.step.hasBegunTests {
+      if !kernel.streams.step.failpoints.isEmpty || kernel.streams.step.hasBegunTests
+        || !kernel.streams.step.testStages.isEmpty
+      {
         kernel.heldUntil = max(kernel.heldUntil, clock.now + Self.failpointTime)
         return kernel.heldUntil
       }

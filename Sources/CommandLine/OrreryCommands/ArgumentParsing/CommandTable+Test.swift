@@ -50,6 +50,12 @@ extension CommandSpecification {
         .faults, "PRESET", .choice(["production", "adversarial"]),
         help: "Inject the faults of a preset into the servers."),
       .value(
+        .faultsIn, "TEST", .text,
+        help: "Inject only the fault of this test, as a replay command names it, or none."),
+      .flag(
+        .strict,
+        help: "Under --faults, count a test's errors as failures, and not only its wrong answers."),
+      .value(
         .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
       .flag(
         .nativeCheck,

@@ -82,6 +82,7 @@ extension OptionName<String> {
   static let vary = OptionName("vary")
   static let pin: OptionName = OptionName("pin")
   static let select: OptionName = OptionName("select")
+  static let faultsIn: OptionName = OptionName("faults-in")
   static let changed: OptionName = OptionName("changed")
   static let stalls: OptionName = OptionName("stalls")
   static let between = OptionName("between")
@@ -157,6 +158,7 @@ enum FlagName: String, Sendable {
   case requireServers = "require-servers"
   case coverage
   case nativeCheck = "native-check"
+  case strict
   case earlyStop = "early-stop"
   case fullScreen = "full-screen"
   case inProcess = "in-process"

@@ -198,14 +198,14 @@ struct ReplayCommand {
     var story: Story?
     if !telling.comesLast(for: file) {
       story =
-        if let rerun { rerun.untestedStory(in: file) } else {
+        if let rerun { try rerun.bestStory(in: file, for: context)?.story } else {
           try telling.story(of: outcome, in: file)
         }
     }
     let code = show(outcome, of: file, story: story, partner: partner)
     try files.keep(seed: outcome.seed, hasFailed: outcome.finding != nil)
     if telling.comesLast(for: file), let rerun {
-      story = try rerun.testedStory(in: file, for: context) ?? rerun.untestedStory(in: file)
+      story = try rerun.bestStory(in: file, for: context)?.story
       story.map { telling.show($0, seed: outcome.seed) }
     } else if telling.comesLast(for: file) {
       story = try telling.tell(outcome, in: file)

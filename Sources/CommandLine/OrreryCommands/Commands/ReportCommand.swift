@@ -26,10 +26,13 @@ struct ReportCommand {
     guard !file.runsServers else {
       let rerun: ServerRerun = try ServerRerun(
         of: run.seed, in: file, for: context, label: "for the page")
-      let page: RunPage = RunPage(
-        rerun.record, story: StoryTelling(context).isWanted ? rerun.untestedStory(in: file) : nil,
-        diary: nil,
-        log: MergedLog(rerun.record, capture: rerun.capture), replay: replay)
+      let told: ToldRun? =
+        StoryTelling(context).isWanted ? try rerun.bestStory(in: file, for: context) : nil
+      let page: RunPage =
+        told?.page(replay: replay)
+        ?? RunPage(
+          rerun.record, story: nil, diary: nil,
+          log: MergedLog(rerun.record, capture: rerun.capture), replay: replay)
       try context.write(page.html, to: path)
       return .clean
     }

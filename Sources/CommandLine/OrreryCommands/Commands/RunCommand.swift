@@ -118,11 +118,9 @@ struct RunCommand {
         if verified.finding?.replayObstacle == nil {
           Self.failure(of: outcome.seed, in: file).remember(digest: outcome.digest.description)
         }
-        ServerFiles(context: context, file: file).keepPage(of: rerun)
-        // Output for programs has no verdict before the story, and so does not wait for a check.
-        let checked: Story? =
-          context.options.wantsJSON ? nil : try rerun.testedStory(in: file, for: context)
-        return (verified, checked ?? rerun.untestedStory(in: file))
+        let told: ToldRun? = try rerun.bestStory(in: file, for: context)
+        ServerFiles(context: context, file: file).keepPage(of: told, seed: outcome.seed)
+        return (verified, told?.story)
       }
     }
     // A story is told from a rerun, which must be the same run.

@@ -23,6 +23,7 @@ package struct ComposeImport {
     /// a warning if the `@sha256:…` in the Compose file could not be verified.
     func apply(to service: inout ComposeService) {
       service.imageVolumes = image?.volumes
+      service.hasImageCheck = image?.settings.health?.command != nil
       guard isUnpinned else { return }
       service.omissions.append("the digest of its image, which the archive does not record")
     }

@@ -53,6 +53,10 @@ extension ComposeService {
     }) {
       return set("ready", .object(of: [("exit", .flag(true))]))
     }
+    // Compose only shows the result of a check that no service waits for.
+    let isAwaited: Bool = all.flatMap(\.dependencies).contains { $0 == (name, "service_healthy") }
+    let optional: [(String, JSON5Value)] = isAwaited ? [] : [("required", .flag(false))]
+    if hasImageCheck, !isAwaited { set("ready", .object(of: optional)) }
     guard let check = written[["healthcheck"]] else { return }
     let test: [String] =
       check[["test"]].map { $0.scalar.map { ["CMD-SHELL", $0] } ?? $0.scalars } ?? []
@@ -67,7 +71,8 @@ extension ComposeService {
         of: [
           ("command", .list(command.map { .text(project.concealing($0)) })),
           ("every", .duration(min(interval, Self.longestInterval))),
-        ] + (duration(at: ["healthcheck", "timeout"]).map { [("timeout", .duration($0))] } ?? [])))
+        ] + (duration(at: ["healthcheck", "timeout"]).map { [("timeout", .duration($0))] } ?? [])
+          + optional))
   }
 
   var restartDelay: Nanoseconds? { duration(at: ["deploy", "restart_policy", "delay"]) }

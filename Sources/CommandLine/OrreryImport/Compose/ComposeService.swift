@@ -33,6 +33,8 @@ struct ComposeService {
   var hasTemplates: Bool = false
   /// The paths that the service's image declares with `VOLUME`; nil if the image is not on this machine.
   var imageVolumes: [String]?
+  /// Whether the service's image is on this machine and has a `HEALTHCHECK`.
+  var hasImageCheck: Bool = false
 
   init(_ name: String, of project: ComposeProject) {
     (self.name, self.project) = (name, project)

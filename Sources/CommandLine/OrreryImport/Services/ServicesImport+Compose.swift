@@ -13,39 +13,65 @@ extension ServicesImport {
   /// Adds the Compose services named in `chosen`, and their dependencies, to the servers that are simulated for the
   /// user's tests.
   ///
-  /// If `chosen` is empty, it adds all that have no profile, except those that are the project's own code or tests.
-  mutating func add(_ project: ComposeProject, only chosen: [String])
-    throws(CommandFailure)
-  {
+  /// If `chosen` is empty, it adds all that have no profile, except the tests and the usual dashboards.
+  mutating func add(_ project: ComposeProject, only chosen: [String]) throws(CommandFailure) {
     let all: [ComposeService] = try services(of: project, only: chosen)
-    var kept: [ComposeService] = all.filter { service in
-      let isOfProject: Bool =
-        ComposeService.usualTestNames.contains(service.name)
-        || service.resolved[["build"]] != nil && !service.hasImage && service.kind == nil
-      return chosen.contains(service.name) || !isOfProject
-    }
-    let omitted: [String] = all.map(\.name).filter { !kept.map(\.name).contains($0) }
-    if !omitted.isEmpty {
-      caller.note("not started, being the project's own code: \(omitted.joined(separator: ", "))")
-    }
-    guard !kept.isEmpty else { throw caller.failure("the file has no server to start") }
+    var kept: [ComposeService] = wanted(among: all, chosen: chosen)
     if project.folder != FileManager.default.currentDirectoryPath {
       options = options.setting("folder", to: .text(project.folder))
     }
     for index in kept.indices {
-      kept[index].imageVolumes = try? kept[index].localImage.get().volumes
+      let image: ContainerImage? = try? kept[index].localImage.get()
+      (kept[index].imageVolumes, kept[index].hasImageCheck) = (
+        image?.volumes, image?.settings.health?.command != nil
+      )
     }
     var containers: [ComposeService] = []
     for var service in kept {
       service.convert(from: service.image, among: kept, isTest: false)
-      try add(service, besides: kept)
-      if service.hasImage { containers.append(service) }
+      guard !service.hasImage, service.kind == nil, let builder = service.builder else {
+        try add(service, besides: kept)
+        if service.hasImage { containers.append(service) }
+        continue
+      }
+      guard let obstacle = add(unbuilt: service, builtBy: builder, among: kept) else { continue }
+      let words: String = "no image of it is built, and \(obstacle.words)"
+      guard !chosen.contains(service.name) else {
+        throw caller.failure(
+          "cannot start \(service.name): \(words)", "run docker compose build \(service.name)")
+      }
+      caller.note("not started: \(service.name), since \(words)")
+      service.omissions = ["the whole service"]
+      containers.append(service)
     }
+    kept.removeAll { !roleNames.contains($0.role) }
+    guard !kept.isEmpty else { throw caller.failure("the file has no server to start") }
     let further: [(String, JSON5Value)] = [
       ("not_carried_over", .list(ComposeScenario.notCarriedOver(of: containers))),
       ("hostnames", ComposeScenario.replicaNames(of: kept)),
     ]
     options = options.filled(with: further.filter { !$1.children.isEmpty })
+  }
+
+  /// Leaves out the tests and the dashboards, and puts the servers first that wait for no other service.
+  private func wanted(among all: [ComposeService], chosen: [String]) -> [ComposeService] {
+    let needed: [String] = chosen + all.flatMap(\.dependencies).map(\.name)
+    let tests: [String] = all.map(\.name).filter {
+      ComposeService.usualTestNames.contains($0) && !chosen.contains($0)
+    }
+    let dashboards: [String] = all.filter {
+      $0.isDashboard && !needed.contains($0.name) && !$0.hasImage
+    }.map(\.name)
+    for (names, reason) in [
+      (tests, "being the project's tests"), (dashboards, "being only for people"),
+    ] where !names.isEmpty {
+      caller.note("not started, \(reason): \(names.joined(separator: ", "))")
+    }
+    let kept: [ComposeService] = all.filter { !(tests + dashboards).contains($0.name) }
+    let isFirst = { (service: ComposeService) in
+      service.builder == nil && service.dependencies.isEmpty
+    }
+    return kept.filter(isFirst) + kept.filter { !isFirst($0) }
   }
 
   /// Returns the Compose services named in `chosen`, or if that is empty all that have no profile, together with the
@@ -77,6 +103,9 @@ extension ServicesImport {
     var keys: JSON5Value = service.keys
     if service.hasImage {
       try prepareImage(of: service)
+      if service.builder != nil {
+        caller.note("running \(service.name) in its built image \(service.image)")
+      }
       keys = keys.filled(with: [("memory_mib", .integer(ComposeService.usualMemory))])
       if settings != nil { keys = keys.setting("preemption", to: .flag(false)) }
     } else if var own = settings {
@@ -142,6 +171,9 @@ extension ServicesImport {
     caller.note(
       service.platformError.map { "\(service.image): \($0); using the installed \(server.title)" }
         ?? "no image \(service.image) here; using the installed \(server.title)")
+    if service.dockerfile != nil {
+      caller.note("not carried over of \(service.name): its Dockerfile")
+    }
     // Only a container's files are interpolated.
     let inline: [String] = (service.keys[["files"]]?.children ?? []).filter {
       $0.value[["content"]]?.scalar?.contains("$") == true
@@ -163,9 +195,36 @@ extension ServicesImport {
 extension ComposeService {
   /// The well-known server, such as Redis, that the Compose service runs, judged by the last part of its image's name;
   /// nil if it is none of them.
-  fileprivate var kind: UsualServer? {
-    let name: Substring = image.prefix { $0 != "@" }.split(separator: "/").last ?? ""
-    return UsualServer(named: String(name.prefix { $0 != ":" }))
+  ///
+  /// An image that is built on such a server, with no command of its own, counts as that server.
+  var kind: UsualServer? {
+    let base: String? = dockerfile.flatMap {
+      $0.command.isEmpty && $0.entrypoint.isEmpty ? $0.base : nil
+    }
+    return UsualServer(named: Self.product(of: image))
+      ?? base.flatMap { UsualServer(named: Self.product(of: $0)) }
+  }
+
+  private static func product(of image: String) -> String {
+    String((image.prefix { $0 != "@" }.split(separator: "/").last ?? "").prefix { $0 != ":" })
+  }
+
+  /// The service whose `build` makes this one's image, which is mostly itself; nil if the image is not the project's.
+  fileprivate var builder: ComposeService? {
+    let all: [ComposeService] = (project.resolved[["services"]]?.children ?? []).map {
+      ComposeService($0.step, of: project)
+    }
+    return ([self] + all).first { $0.resolved[["build"]] != nil && $0.image == image }
+  }
+
+  /// Whether the image is one of the usual web interfaces for administration or monitoring, which no test calls.
+  fileprivate var isDashboard: Bool {
+    let products: [String] = [
+      "adminer", "pgadmin4", "pgweb", "phpmyadmin", "mongo-express", "redis-commander",
+      "redisinsight", "flower",
+      "grafana", "prometheus", "portainer", "portainer-ce", "kafka-ui", "kafdrop",
+    ]
+    return products.contains(Self.product(of: image))
   }
 
   /// Whether the service's image is on this machine; false also if the container engine does not answer.

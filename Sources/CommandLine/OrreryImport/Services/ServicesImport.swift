@@ -108,10 +108,18 @@ package struct ServicesImport {
     }
   }
 
+  /// The roles that have been added so far.
+  var roleNames: [String] { roles.children.map(\.step) }
+
   mutating func add(role: String, count: JSON5Value = .integer(1), keys: JSON5Value) {
     roles = roles.setting(role, to: count)
-    let own: JSON5Value =
+    var own: JSON5Value =
       keys[["image"]] == nil ? keys : keys.setting("pull_policy", to: .text("never"))
+    // A service that it depends on may not have been started.
+    for key in ["after", "after_start"] where keys[[key]]?.children.isEmpty == false {
+      let started: [String] = (keys[[key]]?.scalars ?? []).filter(roleNames.contains)
+      own = own.setting(key, to: .list(started.map(JSON5Value.text)))
+    }
     programs = programs.setting(role, to: own)
   }
 

@@ -31,6 +31,12 @@ package struct TestTally: Codable, Hashable, Sendable {
   private var undecided: Int?
   /// The number of runs in which the test met a stall.
   package private(set) var stalled: Int?
+  /// The number of runs in which a fault hit while the test ran; only counted for ordinary tests.
+  package private(set) var faulted: Int?
+  /// The number of runs in which it had an error that faults account for.
+  package private(set) var expected: Int?
+  /// The first such error, with its fault.
+  package private(set) var expectedError: Failure?
   /// The number of focused runs that have left the test out, which are not among those that skipped it.
   package private(set) var leftOut: Int?
   /// Why the test was skipped; of several reasons, the first in alphabetical order.
@@ -51,6 +57,8 @@ package struct TestTally: Codable, Hashable, Sendable {
     skipReason = skipped == nil || result.message.isEmpty ? nil : result.message
     (isFromReport, logName) = (result.isFromReport, result.logName)
     stalled = result.hasMetStall == true ? 1 : nil
+    (faulted, expected) = (result.fault.map { _ in 1 }, result.expectedError.map { _ in 1 })
+    expectedError = result.expectedError.map { Failure(message: $0, seed: seed, ordinal: ordinal) }
   }
 
   package var id: TestName { TestName(name, in: group) }
@@ -98,6 +106,9 @@ package struct TestTally: Codable, Hashable, Sendable {
     (retried, unfinished) = (sum(retried, other.retried), sum(unfinished, other.unfinished))
     (skipped, undecided) = (sum(skipped, other.skipped), sum(undecided, other.undecided))
     (stalled, leftOut) = (sum(stalled, other.stalled), sum(leftOut, other.leftOut))
+    (faulted, expected) = (sum(faulted, other.faulted), sum(expected, other.expected))
+    expectedError = [expectedError, other.expectedError].compactMap(\.self)
+      .min { $0.ordinal < $1.ordinal }
     skipReason = [skipReason, other.skipReason].compactMap(\.self).min()
     logName = [logName, other.logName].compactMap(\.self).min()
     isFromReport = isFromReport ?? other.isFromReport

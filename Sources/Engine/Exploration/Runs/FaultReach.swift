@@ -22,9 +22,12 @@ package struct FaultReach: Codable, Hashable, Sendable {
   /// The reach of a scenario that is not known.
   package init() {}
 
-  /// Examines a profile; `dataRoles` are those that hold the system's data.
-  init(of profile: FaultProfile, in cluster: ClusterShape, dataRoles: [String]) {
-    let servers = cluster.roles.filter { $0.name != ClusterShape.clientRole && !$0.groups.isEmpty }
+  /// Examines a profile; `dataRoles` are those that hold the system's data, and `jobs` have ended before any fault.
+  init(of profile: FaultProfile, in cluster: ClusterShape, dataRoles: [String], jobs: [String] = [])
+  {
+    let servers = cluster.roles.filter {
+      $0.name != ClusterShape.clientRole && !$0.groups.isEmpty && !jobs.contains($0.name)
+    }
     roles = servers.map(\.name)
     var (isWanted, isPossible) = (false, false)
     for entry in profile.entries {
@@ -67,7 +70,7 @@ package struct FaultReach: Codable, Hashable, Sendable {
 
 extension SimulationExperiment {
   /// Which roles its random faults can never hit; `dataRoles` are those that hold the system's data.
-  package func reach(dataRoles: [String]) -> FaultReach {
-    FaultReach(of: profile, in: world.cluster, dataRoles: dataRoles)
+  package func reach(dataRoles: [String], jobs: [String] = []) -> FaultReach {
+    FaultReach(of: profile, in: world.cluster, dataRoles: dataRoles, jobs: jobs)
   }
 }

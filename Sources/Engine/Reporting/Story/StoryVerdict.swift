@@ -23,7 +23,7 @@ struct StoryVerdict {
 
   /// The sentences in which the rule or the checker describes the violation.
   private var detail: [String] {
-    description.split(separator: ". ").reduce(into: []) {
+    withoutLog.split(separator: ". ").reduce(into: []) {
       sentences, part in
       // The ellipsis of an abbreviated list ends no sentence, nor does a line of a quoted log.
       guard let last = sentences.last, last.hasSuffix("..") || part.hasPrefix("| ") else {
@@ -31,6 +31,12 @@ struct StoryVerdict {
       }
       sentences[sentences.count - 1] += ". " + part
     }
+  }
+
+  /// The description without its quote of a real program's log, which the steps of a story quote where it matters.
+  private var withoutLog: String {
+    guard let quote = record.outcome.finding?.subject?.log?.text else { return description }
+    return description.replacing("; " + quote, with: "")
   }
 
   /// What is wrong, in one sentence.

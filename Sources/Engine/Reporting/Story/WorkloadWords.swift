@@ -7,9 +7,8 @@ import Histories
 struct WorkloadWords {
   /// The promise that each anomaly breaks, keyed by property, by kind, or by both.
   private static let promises: [String: String] = [
-    "lost": "An acknowledged write must be durable, and no client has removed this one.",
-    "duplicated":
-      "It was written once, so it must take effect once; a retry or a redelivery has repeated it.",
+    "lost": "Later reads must see an acknowledged write, and no client has removed this one.",
+    "duplicated": "It was written once, so it must take effect once.",
     "unexpected": "No client wrote this value, so no read may return it.",
     "revived": "The client was told that this write had failed, so it must not take effect.",
     "stale": "A read that begins after a write was acknowledged must see it.",

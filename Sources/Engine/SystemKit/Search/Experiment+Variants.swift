@@ -40,7 +40,8 @@ extension Experiment {
     }
     simulation = { variant($0).experiment }
     let base = variants.base
-    reach = unvaried.reach(dataRoles: variants.system.dataRoles(in: base.cluster))
+    reach = unvaried.reach(
+      dataRoles: variants.system.dataRoles(in: base.cluster), jobs: base.jobRoles)
     if case .finding(let properties, let within) = base.expectation, !base.isExpectationVoid {
       expected = ExpectedFinding(properties, within: within)
     }

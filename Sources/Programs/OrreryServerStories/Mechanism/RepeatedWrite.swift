@@ -77,17 +77,18 @@ struct RepeatedWrite {
   }
 
   /// Whether a request is a write that took effect: it was read and not refused, and any transaction of it committed.
-  private static func hasWritten(_ request: CapturedMessage, in run: CapturedRun) -> Bool {
+  static func hasWritten(_ request: CapturedMessage, in run: CapturedRun) -> Bool {
     guard verbs.contains(request.verb), request.received != nil, request.reply?.isError != true
     else { return false }
     let bounds: [CapturedMessage] = run.messages(on: run.capture.flows[request.flow]).filter {
-      $0.isRequest && ["BEGIN", "MULTI", "COMMIT", "EXEC", "ROLLBACK", "DISCARD"].contains($0.verb)
+      $0.isRequest
+        && ($0.beginsTransaction || $0.isCommit || ["ROLLBACK", "DISCARD"].contains($0.verb))
     }
-    guard ["BEGIN", "MULTI"].contains(bounds.last { $0.sent <= request.sent }?.verb) else {
+    guard bounds.last(where: { $0.sent <= request.sent })?.beginsTransaction == true else {
       return true
     }
     let end: CapturedMessage? = bounds.first { request.sent < $0.sent }
-    return ["COMMIT", "EXEC"].contains(end?.verb) && end?.received != nil
+    return end?.isCommit == true && end?.received != nil
   }
 }
 
@@ -96,6 +97,9 @@ extension CapturedMessage {
   var lastNumber: [UInt8]? {
     text.utf8.split { !$0.isDigit }.last.map(Array.init)
   }
+
+  var beginsTransaction: Bool { ["BEGIN", "MULTI"].contains(verb) }
+  var isCommit: Bool { ["COMMIT", "EXEC"].contains(verb) }
 
   /// The first word of the message's operation, in upper case.
   fileprivate var verb: Substring {

@@ -19,6 +19,14 @@ struct RequestMishaps: Mechanism {
     [staleReply, repeatedWrite ?? retry ?? emptyRequest].compactMap(\.self)
   }
 
+  /// Whether a request went wrong, and if faults are named, through one of those or through none.
+  private func isTouched(_ request: CapturedMessage) -> Bool {
+    guard let exchange = FailedExchange(request, in: run) else { return false }
+    let named: [Impact] = story.named.map(\.impact)
+    return named.isEmpty || exchange.culprit(among: named) != nil
+      || exchange.culprit(among: story.earlier) == nil
+  }
+
   /// The observation that a client gave up on a request, and read its reply during the next operation on that
   /// connection.
   private var staleReply: Story.Link? {
@@ -27,6 +35,7 @@ struct RequestMishaps: Mechanism {
       for (call, next) in zip(calls, calls.dropFirst()) where !call.hasSucceeded {
         guard let request = run.traffic(of: call).last, let reply = request.reply,
           reply.role == .ordinary,
+          FailedExchange(request, in: run) == nil || isTouched(request),
           let read = reply.received, let end = call.ends, end < read,
           let successor = run.traffic(of: next).first(where: { $0.flow == request.flow }),
           next.hasSucceeded || next.id == calls.last?.id, let finish = next.ends, read < finish,
@@ -110,7 +119,7 @@ struct RequestMishaps: Mechanism {
     for tries in sets.flatMap({ $0.grouped { "\($0.sender) \($0.shape)" } }) {
       for (first, second) in zip(tries, tries.dropFirst())
       where second.received != nil && first.sent < second.sent
-        && FailedExchange(first, in: run) != nil
+        && isTouched(first)
         && (first.flow != second.flow || first.reply?.isError == true)
       {
         let isSame: Bool = first.bytes == second.bytes || first.text == second.text

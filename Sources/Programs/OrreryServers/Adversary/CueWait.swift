@@ -64,6 +64,10 @@ struct WaitLimits {
   private static let timeoutDivisors: (first: Int64, shortest: Int64, longest: Int64) = (
     40, 100, 10
   )
+  /// A wait for an election timeout lasts so many quarters of it, and thus ends before, within or after an election.
+  private static let timeoutQuarters: (least: Int64, most: Int64) = (1, 6)
+  /// The average of the earlier failovers counts this many times as much as a new one.
+  private static let weightOfAverage: Int64 = 2
   /// A `Strike` lasts for up to this many election timeouts, so that several terms may pass meanwhile.
   private static let timeoutsOfStrike: Int64 = 4
   /// After this many failovers in a row have not come, the system is taken to have none, and the limit falls to its
@@ -94,7 +98,9 @@ struct WaitLimits {
     case .veryBrief: dice.next().between(brief / 4, brief)
     case .long: min(failover / 2, span / Self.longDivisor)
     case .failover: failover
-    case .timeout: dice.next().between(timeout / 4, timeout * 3 / 2)
+    case .timeout:
+      dice.next().between(
+        timeout * Self.timeoutQuarters.least / 4, timeout * Self.timeoutQuarters.most / 4)
     case .service: span / Self.serviceDivisor
     case .longLease:
       dice.next().between(
@@ -114,7 +120,8 @@ struct WaitLimits {
   /// The limit becomes twice the observed length, but shrinks by a third at most. After a miss it grows by half.
   mutating func learn(failover length: Nanoseconds?) {
     if let length, length > span / Self.timeoutDivisors.shortest {
-      timeout = (timeout * 2 + min(length, span / Self.timeoutDivisors.longest)) / 3
+      let sample: Nanoseconds = min(length, span / Self.timeoutDivisors.longest)
+      timeout = (timeout * Self.weightOfAverage + sample) / (Self.weightOfAverage + 1)
     }
     misses = length == nil ? misses + 1 : 0
     let next: Nanoseconds =

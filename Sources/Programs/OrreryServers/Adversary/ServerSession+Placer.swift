@@ -3,6 +3,11 @@ import Simulation
 extension ServerSession: PlacingHosts {
   /// Creates the nemesis that the scenario has chosen, and has the cluster report to that nemesis's monitor.
   func makePlacer(for scope: PlacerScope) -> any FaultPlacer {
+    if case .production = scope.profile.nemesis,
+      let nemesis = PerTestNemesis(in: cluster, within: scope)
+    {
+      return nemesis
+    }
     let monitor: ClusterMonitor = ClusterMonitor(
       serverCount: scope.cluster.serverCount, nodeCount: scope.cluster.nodeCount,
       hasDrivers: clients is DriverPool)

@@ -22,6 +22,7 @@ final class Cluster {
   let verdicts: Verdicts
   let heal: Heal
   let aftermath: Aftermath = Aftermath()
+  let terms: TermWatch = TermWatch()
   /// That of the boot's seed until the boot is over.
   private(set) var randomness: Randomness
   /// The servers and then the clients; empty if the hosts could not be made.
@@ -36,12 +37,18 @@ final class Cluster {
   /// When a node last ran.
   private var latest: Int64 = 0
   private var head: TapeHead?
+  /// The time that `allowForKeepAlive` has added to the deadlines.
+  private var keepAliveTime: Nanoseconds = .zero
   /// Nil unless the drivers send their operations in bursts.
   var pacer: Pacer?
   /// The nodes that need a step at once, because of what another has done.
   private var alerted: [NodeID] = []
   /// Nil unless a nemesis watches the run.
   var monitor: ClusterMonitor?
+  /// Nil unless the tests are ordinary ones.
+  private(set) lazy var episodes: TestEpisodes? = options.ordinaryTests.map {
+    TestEpisodes(under: $0, in: self)
+  }
   private(set) lazy var invariants: InvariantWatch = InvariantWatch(in: self)
 
   init(_ options: ServerOptions, seed: UInt64, bootSeed: UInt64, in context: RunContext) {
@@ -90,7 +97,19 @@ final class Cluster {
   var endOfStops: LocalTime { localTime(nodes.map { $0.faults.endOfStop }.max() ?? 0) }
 
   /// How far graceful stops and backoffs reach beyond the quiet phase; `ready_within` begins that much later.
-  var overrun: Nanoseconds { max(.zero, max(endOfStops, aftermath.end) - options.end) }
+  var overrun: Nanoseconds {
+    max(.zero, max(endOfStops, aftermath.end) - options.end) + keepAliveTime
+  }
+
+  /// Gives a server that has lost power more time, if it is still late shortly before its deadline.
+  ///
+  /// A peer that was waiting for it learns of the loss only by its keep-alive, and may do nothing for it until then.
+  func allowForKeepAlive(at now: LocalTime) {
+    guard now + NodeTimer.pollInterval * 2 - options.end >= options.patience + overrun,
+      lateServer?.hasLostPower == true
+    else { return }
+    keepAliveTime = Aftermath.usualKeepAlive
+  }
 
   var hasAlerts: Bool { !alerted.isEmpty }
 

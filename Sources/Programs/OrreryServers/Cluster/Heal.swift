@@ -4,6 +4,8 @@ final class Heal {
   var hasHappened: Bool = false
   /// Whether the heal may come at another time than `phases.chaos` says.
   var isSteered: Bool
+  /// Whether Orrery itself wants the faults to end now, for the sake of ordinary tests.
+  var isRequested: Bool = false
   /// Whether the faults have healed, and no test has injected one since.
   private(set) var isInEffect: Bool = false
   /// How often the clients have been alerted to a change of that; it tells one heal from the next.

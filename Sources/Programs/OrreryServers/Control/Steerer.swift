@@ -72,7 +72,7 @@ final class Steerer {
 
   /// Whether the world has something to do or to answer.
   var needsWorld: Bool {
-    hasNewCall || !waiters.isEmpty && heal.isInEffect && readiness != nil
+    hasNewCall || heal.isRequested || !waiters.isEmpty && heal.isInEffect && readiness != nil
       || cluster.pacer?.unalerted.isEmpty == false || cluster.hasAlerts
   }
 
@@ -87,7 +87,9 @@ final class Steerer {
   func nextOrder(given state: ChaosState) -> TestOrder? {
     observe(state)
     if orders.isEmpty, !wishes.isEmpty { grant(wishes.removeFirst(), in: state) }
-    if orders.isEmpty, mayHeal(state) {
+    if orders.isEmpty,
+      exchange(&heal.isRequested, with: false) && !heal.isInEffect || mayHeal(state)
+    {
       heal.isSteered = true
       return .heal(by: nil)
     }
@@ -107,6 +109,8 @@ final class Steerer {
     orders += cluster.takeAlerts().map { .alert($0) }
     if state.isChaosOver { cluster.monitor = nil }
     cluster.aftermath.follow(state)
+    cluster.episodes?.follow(state)
+    cluster.terms.follow(state)
     if let pacer = cluster.pacer {
       orders += pacer.follow(activeFaults: state.active, hasHealed: state.hasHealed)
         .map { .alert($0) }

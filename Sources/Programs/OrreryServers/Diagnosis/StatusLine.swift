@@ -17,7 +17,7 @@ struct StatusLine {
     let length: String = " of \(Self.seconds(cluster.options.end.nanoseconds))"
     // A test may go on after the quiet phase.
     let hasLength: Bool =
-      !cluster.options.control.isOpenEnded
+      !cluster.options.control.isOpenEnded && !cluster.options.control.chaosEndsWithTest
       && cluster.localTime(now).nanoseconds <= cluster.options.end.nanoseconds
     let phase: String =
       cluster.isBooting

@@ -1,3 +1,4 @@
+import Determinism
 import ProtocolKit
 import Supervisor
 
@@ -7,6 +8,8 @@ final class NodePause {
   private(set) var lastEnd: Int64 = 0
   /// Set by the fault `pause`, which is over by the node's next step.
   var isOfMachine: Bool = false
+  /// Whether Orrery holds a test program between two tests, which is no fault.
+  private(set) var isHeld: Bool = false
   private unowned let node: HostedNode
   /// The faults `process-pause` that have begun and not ended, and how many of them have yet to strike.
   private var orders: Int = 0
@@ -25,6 +28,7 @@ final class NodePause {
 
   /// Called before each step; true if only the kernel runs in it.
   func holdsProcesses(at now: Int64) -> Bool {
+    guard !isHeld else { return true }
     if isOfMachine { (isOfMachine, lastEnd) = (false, now) }
     if waiting > 0, case let count = node.host.processes.count, count > 0 {
       (waiting, since) = (0, since ?? now)
@@ -41,8 +45,13 @@ final class NodePause {
     return false
   }
 
+  func hold() { if !exchange(&isHeld, with: true) { node.host.perform(.pause) } }
+
+  func release() { if exchange(&isHeld, with: false) { node.host.perform(.resume) } }
+
   /// Also called when the program is gone, since the next one was never stopped.
   func lift() {
+    release()
     if since.take() != nil { node.host.perform(.resume) }
   }
 }

@@ -65,6 +65,7 @@ extension ServerSession {
         case .failedLookup: .lookupsFailed
         case .newAddress: .movedNamesResolved
         }
+      if effect != nil { cluster.episodes?.noteHit() }
       strikes.append(HostStrike(effect, at: node.id, text: strike.text.isEmpty ? nil : strike.text))
     }
   }

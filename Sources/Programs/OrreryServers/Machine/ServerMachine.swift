@@ -104,6 +104,7 @@ struct ServerMachine: StateMachine {
       session.takeNetworkStrikes(of: node)
       if !node.isClient { show(activity, hasRecovered: !wasReady && node.state == .ready, at: now) }
       cluster.monitor?.activityMonitor?.see(activity, of: node)
+      cluster.episodes?.see(activity, of: node)
       carryOut(activity, at: now, with: &effects)
       let hadAlerts: Bool = cluster.hasAlerts
       let goesOn: Bool = node.client?.act(with: &effects) == true

@@ -6,11 +6,14 @@ import Text
 
 /// Decides whether a server shows its signs of readiness; checks run from a start or a heal until one passes.
 final class Health {
+  /// A check that is not required gets this part of `ready_within`, which leaves time for the roles that start later.
+  private static let abandonDivisor: Int64 = 4
+
   /// Whether a container without a stated readiness listened after its first start; nil until that is known.
   private(set) var opensPort: Bool?
   private(set) var hasLoggedReadiness: Bool = false
   private unowned let node: HostedNode
-  private let readiness: Readiness
+  private var readiness: Readiness
   /// The check under way, and when that is given up or the next one begins.
   private var check: Int?
   private var next: Int64?
@@ -101,6 +104,7 @@ final class Health {
     next = due
     guard due <= now else { return due }
     check.take().map(node.host.kill(command:))
+    if abandonsCheck(at: now, patience: patience) { return now }
     do throws(ProgramFailure) {
       check = try node.host.execute(node.program.check(with: node.variables))
       next = now + readiness.timeout.count
@@ -109,6 +113,18 @@ final class Health {
       next = now + readiness.interval.count
     }
     return now
+  }
+
+  /// Gives up a check that is not required and has had its time in the boot; returns whether it has.
+  private func abandonsCheck(at now: Int64, patience: Nanoseconds) -> Bool {
+    guard !readiness.isCheckRequired, !hasPassed, node.lives == 1,
+      case .starting(let since) = node.state,
+      now - since >= patience.count / Self.abandonDivisor
+    else { return false }
+    readiness.abandonCheck()
+    (opensPort, lastLine) = (listensOnLikelyPort, nil)
+    node.waive("never passed its health check, which nothing awaits")
+    return true
   }
 
   /// The first start tells whether a container opens one of its ports; workers often share a server's image.

@@ -5,7 +5,7 @@ import Supervisor
 extension HostedNode {
   /// Whether its role leaves open that it is a job.
   var mayBeJob: Bool {
-    program.image != nil && !program.readiness.isStated && !program.readiness.isServer
+    program.isLikeContainer && !program.readiness.isStated && !program.readiness.isServer
       && program.published.isEmpty && !program.restartsAfterSuccess
   }
 

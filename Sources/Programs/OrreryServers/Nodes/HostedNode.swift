@@ -59,6 +59,7 @@ final class HostedNode {
   var damage: String?
   /// Whether it has failed for good.
   var isGone: Bool = false
+  var hasLostPower: Bool = false
   /// How its last program ended by itself, and how many in a row did so before they were ready.
   private var lastExit: (end: ProgramFailure, failedStarts: Int)?
   /// The usual mistake behind the last of those failed starts, as a clause.

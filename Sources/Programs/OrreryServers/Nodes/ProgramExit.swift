@@ -32,7 +32,12 @@ struct ProgramExit {
     if isSuccess, step.hasSurvivors { return [mistakes.daemon] }
     // In a workspace, paths and variables are the user's own.
     if node.program.layout.workspace == nil, let cause = mistakes.cause(of: end) { return [cause] }
-    if isSuccess, node.program.image != nil, !node.program.readiness.isServer {
+    if !isSuccess, cluster.isBooting, node.program.serverWorkspace != nil {
+      return [
+        "it runs from your working folder, with your own runtime; to leave it out, name the other services, as in --with FILE:db,cache"
+      ]
+    }
+    if isSuccess, node.program.isLikeContainer, !node.program.readiness.isServer {
       return ["a job that is meant to end needs ready: { exit: true }"]
     }
     return isSuccess && cluster.isBooting ? ["a program must stay in the foreground"] : []

@@ -16,6 +16,8 @@ struct Readiness: Hashable, Sendable {
   private(set) var isExit: Bool = false
   /// Whether `exit: false` says that it is no job.
   private(set) var isServer: Bool = false
+  /// Whether the boot fails if the health check never passes.
+  private(set) var isCheckRequired: Bool = true
   private(set) var usesImageCheck: Bool = true
   /// What an image says, if the role says nothing: its health check, or else the ports that it may open.
   var imageCheck: [String]?
@@ -36,5 +38,9 @@ struct Readiness: Hashable, Sendable {
     isExit = exits == true
     isServer = exits == false
     usesImageCheck = try section.optional("healthcheck")?.boolean() ?? true
+    isCheckRequired = try section.optional("required")?.boolean() ?? true
   }
+
+  /// Replaces the health check by the wait for a port, as if the role had none.
+  mutating func abandonCheck() { (command, imageCheck, likelyPorts) = (nil, nil, []) }
 }

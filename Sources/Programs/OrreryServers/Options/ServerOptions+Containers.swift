@@ -32,7 +32,7 @@ extension ServerOptions {
     for index in programs.indices {
       let program: ServerProgram = programs[index]
       var variables = ComposeVariables(
-        inheriting: variableFiles == nil ? [] : program.inherited ?? [])
+        inheriting: variableFiles == nil ? [] : program.interpolatedNames)
       let read = { [plan] (path: String) throws(ScenarioError) -> [String] in
         guard let pairs = variables.read(path.hasPrefix("/") ? path : "\(plan.folder)/\(path)")
         else {
@@ -45,11 +45,10 @@ extension ServerOptions {
         }
       }
       for path in variableFiles ?? [] { _ = try read(path) }
-      if variableFiles != nil, program.image != nil { programs[index].variables = variables }
-      let texts: [String] =
-        program.commands.joined() + program.environment.map(\.text)
-        + program.layout.placements.compactMap(\.content)
-      if let name = texts.compactMap({ programs[index].variables?.missingName(in: $0) }).first {
+      if variableFiles != nil, program.isLikeContainer { programs[index].variables = variables }
+      if let name = program.texts.compactMap({ programs[index].variables?.missingName(in: $0) })
+        .first
+      {
         throw place.failure(
           "the variable \(name) is required", hint: "set it in .env, or in your shell")
       }
@@ -90,6 +89,20 @@ extension ServerOptions {
       found += values ?? []
     }
     return found
+  }
+}
+
+extension ServerProgram {
+  /// The texts that may refer to variables.
+  fileprivate var texts: [String] {
+    commands.joined() + environment.map(\.text) + layout.placements.compactMap(\.content)
+  }
+
+  /// The user's variables that those texts can use; a workspace inherits all, and the unused ones are no secrets.
+  fileprivate var interpolatedNames: [String] {
+    guard layout.workspace != nil else { return inherited ?? [] }
+    return serverWorkspace == nil
+      ? [] : texts.flatMap(ComposeVariables.names).filter((inherited ?? []).contains)
   }
 }
 

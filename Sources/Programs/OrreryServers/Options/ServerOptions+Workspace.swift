@@ -4,14 +4,31 @@ import Simulation
 import Supervisor
 import Text
 
-/// The key `clients.workspace`: the clients run as from the user's shell, in a private view of a folder.
+/// The key `workspace` of the clients or a role: its programs run as from the user's shell, in a private view of a
+/// folder.
+///
+/// Call these once the scenario's folder is known, since the paths are relative to it.
 extension ServerOptions {
-  /// Call once the scenario's folder is known, since the path is relative to it.
   mutating func addWorkspace(_ value: StrictValue) throws(ScenarioError) {
-    let written: String = try value.text()
+    try addWorkspace(value.text(), toRole: programs.count - 1, at: value)
+  }
+
+  mutating func addWorkspacesOfServers(at place: StrictValue) throws(ScenarioError) {
+    for (role, program) in programs.enumerated() {
+      guard let written = program.serverWorkspace else { continue }
+      try addWorkspace(written, toRole: role, at: place)
+      if !program.readiness.isStated {
+        programs[role].readiness.likelyPorts = program.published.map(\.port)
+      }
+    }
+  }
+
+  private mutating func addWorkspace(_ written: String, toRole role: Int, at value: StrictValue)
+    throws(ScenarioError)
+  {
     let path: String = MachineLinks.resolved(
       written.hasPrefix("/") ? written : MachinePath.absolute("\(plan.folder)/\(written)"))
-    guard var program = programs.last, program.image == nil else {
+    guard case var program = programs[role], program.image == nil else {
       throw value.failure("an image has no workspace", hint: "use files and workdir")
     }
     guard MachinePath.isFolder(path) else {
@@ -26,7 +43,7 @@ extension ServerOptions {
     program.inherited = program.inherited ?? ServerEnvironment.portableNames
     program.environment.insert(ServerProgram.Pair(name: "PWD", text: path), at: 0)
     program.environment.insert(ServerProgram.Pair(name: "ORRERY_WORKSPACE", text: path), at: 0)
-    programs[programs.count - 1] = program
-    for client in cluster.clients { plan.layouts[client.denseIndex].workspace = path }
+    programs[role] = program
+    for node in cluster.roles[role].nodes { plan.layouts[node.denseIndex].workspace = path }
   }
 }

@@ -31,6 +31,8 @@ struct ServerOptions: Sendable {
   private(set) var mentionsTemplates: Bool = false
   /// Whether the test programs are expected to connect to the servers of every role.
   private(set) var expectsConnections: Bool = false
+  /// Nil unless the test program's tests assume healthy servers.
+  @Boxed private(set) var ordinaryTests: OrdinaryTests?
   /// What judges the history that a test program writes.
   private(set) var checker: (@Sendable (History) throws(SpecificationError) -> Assessment)?
   /// The nodes over which the clients are spread at first.
@@ -93,6 +95,8 @@ struct ServerOptions: Sendable {
     if scenario.clients.value[["substitute"]] != nil {
       try addSubstitution(of: scenario.clients.values(of: "substitute"))
     }
+    try addWorkspacesOfServers(at: options)
+    try requireOneSuite(at: scenario.clients)
     addNamesAndPorts()
     try addMocks(at: options)
     try planSharing(at: options)
@@ -215,6 +219,7 @@ struct ServerOptions: Sendable {
       _ = try section.required("count")
       try control.read(&section)
       expectsConnections = try section.optional("must_connect")?.boolean() ?? false
+      ordinaryTests = try section.optional("ordinary_tests")?.object(OrdinaryTests.init)
       if let value = section.optional("checker") { try read(checker: value) }
       return
     }

@@ -35,8 +35,8 @@ struct ServerProgram: Hashable, Sendable {
   var inherited: [String]?
   /// Whether it also gets the variables that make test runners name every test and ignore cached results.
   var hasRunnerVariables: Bool = false
-  /// The order and the selection of tests that a run's seed has drawn for its runner.
-  var suite: SuitePlan = SuitePlan()
+  /// The order and the selection of tests that a run's seed has drawn for its runner; nil without variations.
+  var suite: SuitePlan?
   var user: String = "orrery"
   /// Paths in the scenario's folder that are copied into the node's directory.
   var files: [String] = []
@@ -64,6 +64,8 @@ struct ServerProgram: Hashable, Sendable {
   var service: OutsideService?
 
   var image: RoleImage?
+  /// The key `workspace` of a server, which then stands for a container that is not built.
+  var serverWorkspace: String?
   var aliases: [String] = []
   /// The role whose network it shares.
   var networkOwner: String?
@@ -79,6 +81,8 @@ struct ServerProgram: Hashable, Sendable {
 
   /// Whether it stands for an outside service.
   var isMock: Bool { service != nil }
+  /// Whether it follows the conventions of Compose for variables, readiness and jobs.
+  var isLikeContainer: Bool { image != nil || serverWorkspace != nil }
   /// All paths in the scenario's folder that are copied.
   var sources: [String] { files + layout.placements.filter { $0.content == nil }.map(\.source) }
   var commands: [[String]] {
@@ -87,7 +91,9 @@ struct ServerProgram: Hashable, Sendable {
   }
 
   /// Reads the keys that servers and clients share; a command of Orrery's own, or a test runner, needs no image.
-  init(ofClient section: inout StrictObject, running own: [String]? = nil) throws(ScenarioError) {
+  init(
+    ofClient section: inout StrictObject, running own: [String]? = nil, hasWorkspace: Bool = false
+  ) throws(ScenarioError) {
     image = try RoleImage(in: &section, layout: &layout)
     command = own ?? []
     if let image {
@@ -102,9 +108,9 @@ struct ServerProgram: Hashable, Sendable {
     environment = try section.optional("env")?.variables(isForImage: image != nil) ?? []
     environment.removeAll { Self.assertionVariables.contains($0.name) }
     environmentFiles = try section.optional("env_file")?.words() ?? []
-    if image == nil, !environmentFiles.isEmpty {
+    if image == nil, !environmentFiles.isEmpty, !hasWorkspace {
       throw try section.required("env_file").failure(
-        "env_file needs an image", hint: "use env or inherit")
+        "env_file needs an image, or a server's workspace", hint: "use env or inherit")
     }
     inherited = try section.optional("inherit")?.list { (name) throws(ScenarioError) in
       try name.inheritedName()
@@ -134,7 +140,11 @@ struct ServerProgram: Hashable, Sendable {
     // The supervisor is the NFS server, for as long as some program runs on its node.
     let isIdle: Bool =
       exports != nil && !section.keys.contains { ["command", "image"].contains($0) }
-    try self.init(ofClient: &section, running: isIdle ? ["sleep", "infinity"] : nil)
+    let workspace: StrictValue? = section.optional("workspace")
+    try self.init(
+      ofClient: &section, running: isIdle ? ["sleep", "infinity"] : nil,
+      hasWorkspace: workspace != nil)
+    serverWorkspace = try workspace?.text()
     layout.exports = exports ?? []
     let head: [String] = image?.head ?? []
     upgrade = (try section.optional("upgrade")?.command()).map { head + $0 }
@@ -170,6 +180,9 @@ struct ServerProgram: Hashable, Sendable {
       return command(
         ofImage: isMain ? image.completing(own) : own, with: given, for: written, replies: replies)
     }
+    if serverWorkspace != nil {
+      return command(ofImage: written.map { interpolating($0, given) }, with: given, for: written)
+    }
     var all: [Pair] = given
     for pair in environment {
       all.append(Pair(name: pair.name, text: substitution.apply(to: pair.text, with: all)))
@@ -195,7 +208,9 @@ struct ServerProgram: Hashable, Sendable {
       pair.text != "${\(pair.name)-}" || variables.map { $0[pair.name] != nil } ?? true
     }
     let first: [String] =
-      variables == nil ? ServerEnvironment.inherited(named: inherited ?? []) : []
+      image == nil
+      ? ServerEnvironment.variables(inheriting: inherited)
+      : variables == nil ? ServerEnvironment.inherited(named: inherited ?? []) : []
     return ServerCommand(
       written: written ?? command, words: words.isEmpty ? [""] : words,
       environment: addingRunnerVariables(
@@ -204,13 +219,13 @@ struct ServerProgram: Hashable, Sendable {
   }
 
   private func adjusted(_ words: [String], isMain: Bool) -> [String] {
-    isMain ? suite.adjusting(words) : words
+    isMain ? suite?.adjusting(words) ?? words : words
   }
 
   /// Joins the runners' variables with the values in an environment, in which the later of two entries counts.
   private func addingRunnerVariables(to entries: [String]) -> [String] {
     let variables: [RunnerVariable] =
-      (hasRunnerVariables ? RunnerCommands.variables : []) + suite.variables
+      (hasRunnerVariables ? RunnerCommands.variables : []) + (suite?.variables ?? [])
     guard !variables.isEmpty else { return entries }
     let own: EnvironmentChange = EnvironmentChange(setting: entries)
     return entries

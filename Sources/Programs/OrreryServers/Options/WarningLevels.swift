@@ -1,7 +1,7 @@
 import ProtocolKit
 import Text
 
-/// The key `severity`: whether retry storms and leaks fail a run.
+/// The key `severity`: whether retry storms, leaks and stale terms fail a run.
 struct WarningLevels: Sendable {
   private var stated: [(name: RunWarning.Name, fails: Bool)] = []
 

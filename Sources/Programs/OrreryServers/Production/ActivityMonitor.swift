@@ -13,6 +13,10 @@ struct InjectionPoint {
   let kind: UInt64
   /// How much is at stake at this point, relative to others.
   let weight: UInt64
+  /// The request that the program has just sent; nil if it has done something else.
+  var request: RequestOutline?
+
+  var isChange: Bool { request?.isChange == true }
 }
 
 /// Collects the injection points and the call graph of a run for the preset `production`.
@@ -107,6 +111,7 @@ final class ActivityMonitor {
     if flows.count >= Self.mostFlows { flows = SortedMap() }
     flows[flow] = (request, false)
     add([before, request.kind], weighing: request.weight, at: node, on: link)
+    points[points.count - 1].request = request
   }
 
   /// Adds an injection point, whose kind is a hash of the traits, the port, and the node's role and phase.

@@ -43,6 +43,8 @@ struct ProductionFaultBuilder {
 
   let targets: Targets
   let dice: Dice
+  /// The verb of the request whose reply an aimed `lost-reply` is to lose, if it is known.
+  var request: String?
 
   private var scope: PlacerScope { targets.scope }
 
@@ -154,9 +156,15 @@ struct ProductionFaultBuilder {
       let callers: [NodeID] = targets.httpCallers(of: node)
       return share + (callers.isEmpty ? [] : [("peer", .nodes(callers))])
     }
-    guard [.connectionReset, .connectionDrop].contains(kind), let link else { return [] }
+    guard [.connectionReset, .connectionDrop, .lostReply].contains(kind), let link else {
+      return []
+    }
     let peer: NodeID = link.server == node.id ? link.caller : link.server
-    return [("peer", .nodes([peer])), ("port", .integer(Int64(link.port)))]
+    let ends: Keys = [("peer", .nodes([peer])), ("port", .integer(Int64(link.port)))]
+    // Without a pick, the first matching request loses its reply.
+    return ends
+      + (kind == .lostReply
+        ? [("pick", .integer(0))] + (request.map { [("request", .text($0))] } ?? []) : [])
   }
 
   /// Draws a clock step.

@@ -32,7 +32,7 @@ struct SuiteSurvey: Sendable {
   init?(of scenario: Scenario, under options: ServerOptions) {
     guard let choice = options.variations?.choice, choice.varied.contains(.focus),
       case .testPrograms = options.clients, let program = options.programs.last,
-      options.cluster.clients.count == 1, options.runsPerBoot == 1,
+      options.cluster.clients.count == 1, options.runsPerBoot == 1, options.ordinaryTests == nil,
       scenario.profile.entries.isEmpty, scenario.script.entries.isEmpty,
       scenario.variations.isEmpty, scenario.drawn.isEmpty,
       scenario.world.wallOffsetMost == .zero, scenario.world.driftMost == 0

@@ -35,6 +35,7 @@ package struct VariationOptions: Sendable {
     }
     choice.tests =
       try section.optional("tests")?.list { (name) throws(ScenarioError) in try name.text() } ?? []
+    choice.faultedTests = try section.optional("faults_in")?.words()
   }
 }
 

@@ -33,6 +33,8 @@ package struct VariedMachine: Sendable {
   package private(set) var drawn: [(variation: Variation, words: String)] = []
   package private(set) var suite: SuitePlan = SuitePlan()
   package private(set) var conditions: MachineConditions
+  /// The ordinary tests that may get faults; nil for all.
+  private(set) var faultedTests: [String]?
   /// The focus whose selection the run has; nil if it has all tests, or those that were asked for.
   private(set) var focus: SuiteFocus?
   /// The seed of the start that the run shares with others; nil if it has its own.
@@ -68,6 +70,7 @@ package struct VariedMachine: Sendable {
     if variations.choice.varied.contains(.timeOfDay) || choice.stalls != nil, !date.hasTimeOfDay {
       conditions.load.tickRound = round.turn(of: .timeOfDay)
     }
+    (conditions.pausesAtTests, faultedTests) = (options.ordinaryTests != nil, choice.faultedTests)
     suite.selection = choice.tests.map(TestName.init(selector:))
     if choice.varied.contains(.focus), let found = options.survey?.focus(in: round) {
       adopt(found, selecting: choice.tests == variations.choice.tests)

@@ -21,7 +21,7 @@ extension Cluster {
 
   /// Adds each kind once, as a warning or as a violation; only a run that has come to its end shows leaks.
   func addWarnings(to caveats: inout Caveats) {
-    var all: [(warning: RunWarning, isStrong: Bool)] = []
+    var all: [(warning: RunWarning, isStrong: Bool)] = terms.warnings
     for node in nodes {
       for storm in node.storms.warnings(about: node, in: self) { all.append((storm, false)) }
       if ending == .clientsDone { all += node.leaks.leaks(in: self) }

@@ -65,6 +65,9 @@ struct RequestText {
     mark + Array(name.utf8) + [10] + content
   }
 
+  /// Whether a word in capitals is one of the well-known verbs, which is never a user's data.
+  static func isVerb(_ word: String) -> Bool { verbs[word] != nil }
+
   private static func table(_ rows: [(Purpose, String)]) -> [String: Purpose] {
     rows.reduce(into: [:]) { table, row in
       for word in row.1.split(separator: " ") { table[String(word)] = row.0 }

@@ -46,6 +46,8 @@ package struct VariationChoice: Hashable, Sendable {
   package var keepsUptime: Bool = false
   /// The tests that run, as `--select` spells them; empty for all.
   package var tests: [String] = []
+  /// The ordinary tests that may get faults, by the names that their runner announces; nil for all.
+  package var faultedTests: [String]?
 
   package init() {}
 }

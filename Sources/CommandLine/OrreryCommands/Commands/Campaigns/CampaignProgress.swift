@@ -1,3 +1,4 @@
+import ProtocolKit
 import Determinism
 import Exploration
 import OrreryPlatform
@@ -13,6 +14,7 @@ struct CampaignProgress {
     let runs: Int
     let virtual_ns: Int64
     let failing_seeds: [String]
+    let failures: [String]?
     let status: String?
   }
 
@@ -77,8 +79,12 @@ struct CampaignProgress {
       return
     }
     (lastPlainLine, reportedFindings) = (now, seeds.count)
+    let failures: [String] = result.groups.map {
+      $0.example.subject?.test?.message ?? $0.example.kind
+    }
     let record: Record = Record(
-      runs: result.runs, virtual_ns: result.virtualTime.count, failing_seeds: seeds, status: cluster
+      runs: result.runs, virtual_ns: result.virtualTime.count, failing_seeds: seeds,
+      failures: failures.isEmpty ? nil : failures, status: cluster
     )
     context.print(StableJSON.line(record))
   }

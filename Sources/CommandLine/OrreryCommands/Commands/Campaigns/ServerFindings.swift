@@ -58,7 +58,8 @@ final class ServerFindings {
         try ServerFiles(context: context, file: file, recording: rerun.recording)
           .keep(seed: seed, hasFailed: reruns.count < Self.mostKept)
         if reruns.count < Self.mostKept {
-          ServerFiles(context: context, file: file).keepPage(of: rerun)
+          ServerFiles(context: context, file: file).keepPage(
+            of: rerun.untestedStory(in: file).map { ToldRun(story: $0, run: rerun) }, seed: seed)
         }
         if reruns.count < Self.mostChecked, StoryTelling(context).isWanted {
           checkable[name] = rerun
@@ -82,8 +83,10 @@ final class ServerFindings {
       return nil
     }
     let name: String = RunReference(scenario: file.reference, seed: finding.seed).description
-    return try checkable.removeValue(forKey: name)?.focused(on: finding.signature)
-      .testedStory(in: file, for: context) ?? story
+    let told: ToldRun? = try checkable.removeValue(forKey: name)?.focused(on: finding.signature)
+      .bestStory(in: file, for: context)
+    ServerFiles(context: context, file: file).keepPage(of: told, seed: finding.seed)
+    return told?.story ?? story
   }
 
   /// Why the rerun of a failing seed differs from its first run; nil if both agree, or a limit ended the rerun.

@@ -124,13 +124,9 @@ struct ServerFiles {
   }
 
   /// Adds the page of a failed run to its kept files, for a test runner, whose users have no `report`.
-  func keepPage(of rerun: ServerRerun) {
-    let seed: UInt64 = rerun.record.outcome.seed
-    guard let replay = context.runnerReplay(of: seed), let story = rerun.untestedStory(in: file)
+  func keepPage(of told: @autoclosure () -> ToldRun?, seed: UInt64) {
+    guard let replay = context.runnerReplay(of: seed), let page = told()?.page(replay: replay)
     else { return }
-    let page: RunPage = RunPage(
-      rerun.record, story: story, diary: nil,
-      log: MergedLog(rerun.record, capture: rerun.capture), replay: replay)
     try? OutputFile.write(page.html, to: "\(folder(of: seed))/report.html")
   }
 

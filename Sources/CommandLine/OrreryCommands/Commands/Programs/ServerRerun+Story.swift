@@ -10,6 +10,18 @@ import Scenarios
 import Simulation
 import Supervisor
 
+/// A story of real servers, with the recorded run to whose events it refers.
+struct ToldRun: Sendable {
+  let story: Story
+  let run: ServerRerun
+
+  func page(replay: String) -> RunPage {
+    RunPage(
+      run.record, story: story, diary: nil, log: MergedLog(run.record, capture: run.capture),
+      replay: replay)
+  }
+}
+
 /// The stories of a recorded run of real servers; every command gets them here.
 extension ServerRerun {
   /// The story of the run's first finding, whose cause is tested by as many reruns as a budget allows.
@@ -19,9 +31,48 @@ extension ServerRerun {
     within budget: RerunBudget, in file: ScenarioFile,
     ablation: @escaping (_ since: Instant) -> Ablation? = { _ in nil }
   ) -> Story? {
+    told(within: budget, in: file, ablation: ablation)?.story
+  }
+
+  /// The story, and the run that it tells: this one, or its rerun with only the deciding fault.
+  private func told(
+    within budget: RerunBudget, in file: ScenarioFile,
+    ablation: @escaping (_ since: Instant) -> Ablation? = { _ in nil }
+  ) -> ToldRun? {
     var reruns: StoryReruns = budget == .none ? StoryReruns() : reruns(in: file)
+    var told: ServerRerun = self
     reruns.ablation = ablation
-    return Story(ofServers: record, capture: capture, budget: budget, reruns: reruns)
+    reruns.recording = { omitted in
+      guard let rerun = recorded(without: omitted, in: file) else { return nil }
+      told = rerun
+      return (rerun.record, rerun.capture)
+    }
+    return Story(ofServers: record, capture: capture, budget: budget, reruns: reruns).map {
+      ToldRun(story: $0, run: told)
+    }
+  }
+
+  /// This run without some faults, focused on the same finding; nil if that does not show.
+  private func recorded(without faults: [Int], in file: ScenarioFile) -> ServerRerun? {
+    guard let simulation = simulation(of: file), let wanted = record.outcome.finding else {
+      return nil
+    }
+    var context: RunContext = RunContext()
+    context.recording = ServerRecording(capturing: false, details: RunCapture())
+    let other: RunRecord = simulation.within(context).record(of: record, without: faults)
+      .focused { $0.signature == wanted.signature }
+    guard other.outcome.finding?.signature == wanted.signature, let recording = context.recording
+    else { return nil }
+    TLSDecryption.offer(to: recording)
+    return ServerRerun(other, in: recording)
+  }
+
+  /// The story with the usual reruns if they can be made, and otherwise without; every output tells this one.
+  func bestStory(in file: ScenarioFile, for context: CommandContext) throws(CommandFailure)
+    -> ToldRun?
+  {
+    try testedStory(in: file, for: context)
+      ?? untestedStory(in: file).map { ToldRun(story: $0, run: self) }
   }
 
   /// The story without any rerun; nil if the finding has no story.
@@ -46,15 +97,16 @@ extension ServerRerun {
   ///
   /// Returns nil if there is nothing to test, or if a limit cuts the reruns off. Their partial results are then
   /// dropped, so the caller's untested story says `not tested` however far they had come.
-  func testedStory(in file: ScenarioFile, for context: CommandContext) throws(CommandFailure)
-    -> Story?
+  private func testedStory(in file: ScenarioFile, for context: CommandContext)
+    throws(CommandFailure)
+    -> ToldRun?
   {
     guard !record.plan.entries.isEmpty || !capture.stalls.isEmpty, simulation(of: file) != nil
     else { return nil }
     let label: String = "checking the deciding fault"
     do throws(CommandFailure) {
       return try RunProgress.during(label, of: file, in: context) { () throws(CommandFailure) in
-        try file.limits.watch(label) { .success(story(within: .usual, in: file)) }
+        try file.limits.watch(label) { .success(told(within: .usual, in: file)) }
       }
     } catch {
       guard error.isCutOff else { throw error }

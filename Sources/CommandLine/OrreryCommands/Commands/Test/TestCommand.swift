@@ -14,7 +14,7 @@ import Text
 
 /// `orrery test`: a test command becomes a scenario file, which is then run like any other.
 struct TestCommand {
-  /// The seed of the run that measures how long a suite takes.
+  /// The seed of the run that measures a suite.
   ///
   /// It stalls no thread, which would stretch that time.
   private static let calmSeed: UInt64 = 1
@@ -49,7 +49,9 @@ struct TestCommand {
     }
     if let preset = context.arguments[.faults] {
       scenario.vary(by: .object(of: []))
-      scenario.addFaults(of: preset, lasting: try length(of: scenario))
+      let calm: CalmSuite = try CalmSuite(of: scenario, seed: Self.calmSeed, in: context)
+      scenario.addFaults(of: preset, lasting: calm.length)
+      scenario.judgeAsOrdinary(by: calm.section)
     }
     // The faults are placed before this, so that a replay with fewer variations has the same ones.
     scenario.vary(by: variations.section(from: date))
@@ -65,6 +67,11 @@ struct TestCommand {
   }
 
   private func refuseContradictions() throws(CommandFailure) {
+    if context.arguments[.faults] == nil,
+      let option = context.arguments.givenOptions.first(where: ["strict", "faults-in"].contains)
+    {
+      throw CommandFailure("\(Program.name) test: --\(option) needs --faults\n", code: .usage)
+    }
     let ofCampaigns: [String] =
       ["runs", "for", "seed", "seed-from", "jobs", "native-check"]
       + CommandSpecification.optionsOfFuzz.map(\.name)
@@ -80,19 +87,5 @@ struct TestCommand {
     guard let text = context.arguments[.with] else { return .object(of: []) }
     let command: [String] = WrappedCommand(context.arguments.words).inner
     return try TestServices(text, for: command, in: context).scenario
-  }
-
-  /// How long the tests take in virtual time, without faults.
-  private func length(of scenario: TestScenario) throws(CommandFailure) -> Nanoseconds {
-    let file: ScenarioFile = try context.product.scenario(scenario.write())
-    guard !file.scenario.cluster.servers.isEmpty else {
-      throw CommandFailure(
-        "\(Program.name) test: --faults needs servers to hit\n  add some, as in --with redis\n",
-        code: .usage)
-    }
-    Interrupt.install()
-    return try ServerRerun(
-      of: Self.calmSeed, in: file, for: context, label: "timing the tests without faults"
-    ).record.outcome.virtualTime
   }
 }

@@ -6,7 +6,7 @@ import Terminal
 ///
 /// It names no file of Orrery's, so it also works in another checkout, and it builds the tests anew.
 struct TestReplayCommand: Codable {
-  /// The options of `orrery test` that decide a run, each followed by its value.
+  /// The options of `orrery test` that decide a run, each followed by its value; a flag comes last.
   private(set) var options: [String]
   /// The user's test command as it is typed into a shell, with each secret spelled as its variable.
   private let command: String
@@ -34,8 +34,8 @@ struct TestReplayCommand: Codable {
     if let cause = group.cause {
       var reduced: TestReplayCommand = self
       // The cause's options take the place of the user's.
-      reduced.options = stride(from: 0, to: options.count - 1, by: 2)
-        .filter { !cause.replayOptions.contains(options[$0]) }.flatMap { options[$0...($0 + 1)] }
+      reduced.options = stride(from: 0, to: options.count, by: 2)
+        .filter { !cause.replayOptions.contains(options[$0]) }.flatMap { options[$0...].prefix(2) }
       return reduced.text(adding: ["--replay", SeedText.format(cause.seed)] + cause.replayOptions)
     }
     let finding: Finding = group.example

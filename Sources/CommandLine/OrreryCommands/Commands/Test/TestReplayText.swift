@@ -93,6 +93,10 @@ struct TestReplayText {
 
   private func writeFigures() {
     write("tests", saying: counts.map { [$0] } ?? [])
+    let errors: [String] = outcome.testResults.compactMap { result in
+      result.expectedError.map { "\(result.name): \($0)" }
+    }
+    write("expected", saying: TextLayout.first(Self.mostOthers, of: errors))
     let hits: [String] = outcome.faults.filter { $0.count > 0 }.map {
       "\($0.name) \(TextLayout.grouped($0.count))"
     }

@@ -11,6 +11,8 @@ import Text
 struct TestScenario {
   private typealias Members = [(key: String, value: JSON5Value)]
 
+  /// The preset whose faults are aimed into each test.
+  static let aimedPreset: String = "production"
   private static let folder: String = ".orrery/test"
   /// Where the current folder is, seen from there.
   private static let project: String = "../.."
@@ -59,15 +61,24 @@ struct TestScenario {
       "system", to: system.setting("options", to: options.setting("variations", to: section)))
   }
 
-  /// A preset fits its faults into the chaos phase, so that gets the length of the tests.
+  /// Says that the tests assume healthy servers.
+  mutating func judgeAsOrdinary(by section: JSON5Value) {
+    guard let clients = document[["clients"]] else { return }
+    document = document.setting("clients", to: clients.setting("ordinary_tests", to: section))
+  }
+
+  /// `production` aims its faults at tests; another preset fits them into a chaos phase of the length of the tests.
   ///
-  /// It is rounded up to a power of two, so that a small edit seldom moves the faults.
+  /// That is rounded up to a power of two, so that a small edit seldom moves the faults.
   mutating func addFaults(of preset: String, lasting length: Nanoseconds) {
     let chaos: Int = sequence(first: 2) { $0 * 2 }.first { $0 > length.count / 1_000_000 } ?? 0
+    let isAimed: Bool = preset == Self.aimedPreset
+    let faults: Members = [("preset", .text(preset))] + (isAimed ? [("mix", .text("all"))] : [])
     let phases: Members = [
-      ("chaos", .text("\(chaos)ms")), ("quiet", .text("\(max(60_000, chaos * 4))ms")),
+      ("chaos", .text(isAimed ? "test" : "\(chaos)ms")),
+      ("quiet", .text("\(max(60_000, chaos * 4))ms")),
     ]
-    document = document.setting("faults", to: .object(of: [("preset", .text(preset))]))
+    document = document.setting("faults", to: .object(of: faults))
       .setting("phases", to: .object(of: phases))
   }
 

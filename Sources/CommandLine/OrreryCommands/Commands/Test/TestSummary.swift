@@ -1,3 +1,4 @@
+import ProtocolKit
 import Exploration
 import Reporting
 import Supervisor
@@ -41,7 +42,7 @@ struct TestSummary {
     for (row, others) in Self.grouped(rows).prefix(Self.mostRows) {
       context.print()
       text.write(
-        row.standing == .flaky ? "flaky" : "fails", lines: lines(of: row),
+        Self.label(of: row), lines: lines(of: row),
         style: row.isKnown == true ? .caution : .failure)
       let names: [String] = others.map { "\($0.name), \($0.rate)" }
       text.write(
@@ -51,12 +52,18 @@ struct TestSummary {
       )
     }
     writeLoadSensitiveRows()
+    writeExpectedErrors()
     let notes: [(label: String, sentences: [String])] = notes
     if !notes.isEmpty { context.print() }
     for (label, sentences) in notes { text.write(label, sentences: sentences) }
     if let run = review.result.firstUnknownRun {
       text.write("", lines: [review.replayOfRun(run.scenario, run.seed)])
     }
+  }
+
+  private static func label(of row: TestTable.Row) -> String {
+    row.verdict == .wrongAnswer
+      ? "wrong" : row.standing == .flaky && row.verdict == nil ? "flaky" : "fails"
   }
 
   /// The rows, each with the later ones that have its cause; tests that fail by chance have nothing in common.
@@ -70,6 +77,7 @@ struct TestSummary {
       let isShared: Bool =
         cause?.kinds.isEmpty == false
         && cause?.kinds.contains { Variation(rawValue: $0)?.isRandomSource != false } == false
+        || cause?.kinds == [CauseSearch.faultKind] && row.verdict == .afterHeal
       let key: String? = cause.flatMap { isShared ? "\(row.isKnown == true) \($0.text)" : nil }
       if let key, let place = places[key] {
         groups[place].others.append(row)
@@ -101,6 +109,21 @@ struct TestSummary {
     text.write("", lines: omitted > 0 ? ["\(omitted) more, which --json and --junit list"] : [])
   }
 
+  private func writeExpectedErrors() {
+    let tests: [TestTable.Test] = table.tests.filter { $0.tally.expected != nil }
+    guard !tests.isEmpty else { return }
+    context.print()
+    text.write(
+      "expected", lines: wrap("Faults account for these errors, which do not fail the command:"))
+    for test in tests.prefix(Self.mostExamples) {
+      let runs: String = TextLayout.counted(test.tally.expected ?? 0, noun: "run")
+      text.write(
+        "", lines: wrap("\(test.name), in \(runs)") + wrap(test.tally.expectedError?.message ?? ""))
+    }
+    let omitted: Int = tests.count - Self.mostExamples
+    text.write("", lines: omitted > 0 ? ["\(omitted) more, which --json lists"] : [])
+  }
+
   private func wrap(_ words: String) -> [String] {
     words.isEmpty ? [] : TextLayout.wrap("\(PrintableText(words))", width: text.width)
   }
@@ -125,6 +148,17 @@ struct TestSummary {
       : [
         "\(TextLayout.grouped(table.stalled)) of \(TextLayout.counted(count, noun: "test")) met a stall"
       ]
+  }
+
+  /// How many tests have met a fault, and how often each kind has hit.
+  private var faults: [String] {
+    let count: Int = table.tests.count { $0.standing != .skipped }
+    let hits: [String] = review.result.faults.filter { $0.count > 0 }.map {
+      "\($0.name) \($0.count)"
+    }
+    let met: String =
+      "\(TextLayout.grouped(table.faulted)) of \(TextLayout.counted(count, noun: "test")) met a fault"
+    return (table.faulted == 0 ? [] : [met]) + (hits.isEmpty ? [] : [hits.joined(separator: ", ")])
   }
 
   /// How many runs the tests have had, if focused runs have left some out.
@@ -156,15 +190,12 @@ struct TestSummary {
 
   private var notes: [(label: String, sentences: [String])] {
     let omitted: Int = Self.grouped(rows).count - Self.mostRows
-    let hits: [String] = review.result.faults.filter { $0.count > 0 }.map {
-      "\($0.name) \($0.count)"
-    }
     let advice: String =
       "A test that always fails may need what a simulated machine lacks, such as the internet or a "
       + "server of yours; --native-check runs the tests once without \(Program.name) to tell."
     let needsAdvice: Bool =
       table.runs > 1 && !review.hasNativeCheck
-      && rows.contains { $0.standing == .alwaysFails && $0.isKnown != true }
+      && rows.contains { $0.standing == .alwaysFails && $0.isKnown != true && $0.verdict == nil }
     let gaps: [String] =
       rows.isEmpty || review.result.unknown.count > 0 ? review.gaps : review.omissions
     let partial: [String] = names(of: .passesWhenRun, after: "in the runs that ran them: ")
@@ -173,8 +204,9 @@ struct TestSummary {
       ("passes", names(of: .alwaysPasses) + partial + unnamedPasses),
       ("skipped", names(of: .skipped)),
       ("runs", focus), ("stalls", stalls),
-      ("faults", hits.isEmpty ? [] : [hits.joined(separator: ", ")]),
-      ("note", needsAdvice ? [advice] : []), ("untested", review.unexplored),
+      ("faults", faults),
+      ("note", needsAdvice ? [advice] : []), ("waived", ClientSummary(review.result).waived),
+      ("untested", review.unexplored),
       ("undecided", names(of: .undecided) + gaps),
     ]
     return all.filter { !$1.isEmpty }

@@ -53,12 +53,13 @@ struct TestVariations {
     }
     let tests: [String] = context.arguments.selectedTests
     guard !tests.contains("") else { throw Self.failure("--select needs the name of a test") }
-    guard tests.isEmpty || SuitePlan.canSelect(in: context.arguments.words, under: .usual) else {
+    guard tests.isEmpty || TestRunner.canSelect(in: context.arguments.words, under: .usual) else {
       throw Self.failure(
         "--select cannot choose the tests of this command\n  give your test runner a filter instead"
       )
     }
     select(tests)
+    if let test = context.arguments[.faultsIn] { add("faults_in", test == Self.none ? [] : [test]) }
   }
 
   /// Restricts the runs to some tests; with none, they have all.
@@ -74,7 +75,7 @@ struct TestVariations {
 
   /// Those of these options that the user has given, each followed by its value.
   static func givenOptions(in context: CommandContext) -> [String] {
-    let texts: [String] = [OptionName<String>.pin, .vary, .stalls].flatMap { option in
+    let texts: [String] = [OptionName<String>.pin, .vary, .stalls, .faultsIn].flatMap { option in
       context.arguments[option].map { ["--\(option.text)", $0] } ?? []
     }
     return texts + context.arguments.selectedTests.flatMap { ["--select", $0] }

@@ -1,6 +1,6 @@
 import Determinism
 package import Exploration
-import ProtocolKit
+package import ProtocolKit
 import Terminal
 
 /// The table in words: a headline, and a row for each test or finding that fails.
@@ -13,6 +13,7 @@ extension TestTable {
     /// Why the seed does not repeat the run, if it does not.
     package var obstacle: ReplayObstacle?
     package var cause: FailureCause?
+    package var verdict: FailedTest.Verdict?
   }
 
   /// A failing test, the failing tests without names, or a finding about the whole command.
@@ -26,12 +27,15 @@ extension TestTable {
     package let isKnown: Bool?
     /// Whether it stands for the failed tests that their runner did not name.
     var isUnnamed: Bool = false
+
+    /// What the faults have shown about an ordinary test; nil for any other failure.
+    package var verdict: FailedTest.Verdict? { examples.first?.verdict }
   }
 
   /// The reason for skips is cut to this many characters in the headline, which should stay one line.
   private static let longestReason: Int = 50
 
-  /// The rows of all failures: the new before the known, and the flaky before the others.
+  /// The rows of all failures: the new before the known, and within those wrong answers first, then the flaky.
   package var rows: [Row] { allRows.filter { $0.standing != .sensitiveToLoad } }
 
   /// The rows of what fails only under longer stalls than the user tolerates.
@@ -41,8 +45,11 @@ extension TestTable {
     let failing: [Test] = tests.filter { $0.standing.isFailing || $0.standing == .sensitiveToLoad }
     let ofTests: [Row] = failing.indices.filter { !Self.failsOnlyWithSubtest(at: $0, in: failing) }
       .map { row(of: failing[$0]) }
-    let rank = { (row: Row) -> Int in
-      (row.isKnown == true ? 2 : 0) + (row.standing == .flaky ? 0 : 1)
+    let rank = { (row: Row) -> (Int, Int, Int) in
+      (
+        row.isKnown == true ? 1 : 0, row.verdict == .wrongAnswer ? 0 : 1,
+        row.standing == .flaky ? 0 : 1
+      )
     }
     return (ofTests + otherRows).sorted { rank($0) < rank($1) }
   }
@@ -51,7 +58,7 @@ extension TestTable {
   package func headline(with rows: [Row]) -> [String] {
     let count = { (standing: Standing) -> Int in
       standing.isFailing
-        ? rows.count { $0.standing == standing && !$0.isUnnamed }
+        ? rows.count { $0.standing == standing && !$0.isUnnamed && $0.verdict == nil }
         : tests.count { $0.standing == standing }
     }
     let item = { (number: Int, one: String, several: String, past: String?) -> String? in
@@ -71,12 +78,17 @@ extension TestTable {
       sensitive.contains(where: \.isUnnamed) ? 0 : suite?.unnamedFailed.most ?? 0
     let known: Int = rows.count { $0.isKnown == true }
     return [
+      item(
+        rows.count { $0.verdict == .wrongAnswer }, "with a wrong answer", "with wrong answers", nil),
+      item(
+        rows.count { $0.verdict == .afterHeal }, "fails after the heal", "fail after the heal", nil),
       item(count(.flaky), "flaky", "flaky", nil),
       item(count(.alwaysFails), "always fails", "always fail", "failed"),
       item(count(.failsWhenRun), "fails whenever it runs", "fail whenever they run", nil),
       item(unnamedFailures, "failed without a name", "failed without names", nil),
       known > 0 ? (known == rows.count ? "all known" : "\(rows.count - known) new") : nil,
       item(sensitive.count, "sensitive to load", "sensitive to load", nil),
+      item(count(.expectedErrors), "with expected errors", "with expected errors", nil),
       item(count(.undecided), "undecided", "undecided", nil), passes,
       item(count(.passesWhenRun), "passes whenever it runs", "pass whenever they run", nil),
       item(skipped, "skipped" + reason, "skipped" + reason, nil),
@@ -94,6 +106,7 @@ extension TestTable {
     let others: [(words: String, count: Int)] = [
       ("passed on a retry", tally.runs(with: .passedOnRetry)),
       ("began and did not end", tally.runs(with: .unfinished)),
+      ("an expected error", tally.expected ?? 0),
       ("undecided", tally.runs(with: .undecided)), ("skipped", tally.runs(with: .skipped)),
       ("not reached", runsThatMissed(test) ?? 0),
     ]
@@ -117,7 +130,7 @@ extension TestTable {
   private func row(of test: Test) -> Row {
     let own: [Example] = test.findings.filter { !$0.standsForFurtherTests }.map {
       example(of: $0, text: $0.example.reasonOfTest)
-    }
+    }.sorted { $0.verdict == .wrongAnswer && $1.verdict != .wrongAnswer }
     return Row(
       name: test.name, standing: test.standing, rate: rate(of: test),
       examples: own.isEmpty ? examples(in: test.tally) : own, isKnown: test.isKnown)
@@ -166,7 +179,8 @@ extension TestTable {
   private func example(of group: CampaignResult.Group, text: String) -> Example {
     Example(
       text: text, seed: group.example.seed, replay: replay(group),
-      obstacle: group.example.replayObstacle, cause: group.cause)
+      obstacle: group.example.replayObstacle, cause: group.cause,
+      verdict: group.example.subject?.test?.verdict)
   }
 
   /// The first failure in a tally, for a test without a finding of its own.

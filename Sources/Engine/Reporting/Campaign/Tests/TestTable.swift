@@ -19,6 +19,8 @@ package struct TestTable {
     case undecided
     /// It failed only under longer stalls than the user tolerates.
     case sensitiveToLoad = "sensitive_to_load"
+    /// It failed only with errors that injected faults account for.
+    case expectedErrors = "expected_errors"
 
     package var isFailing: Bool { self == .flaky || self == .alwaysFails || self == .failsWhenRun }
   }
@@ -103,6 +105,7 @@ package struct TestTable {
       return test.failed >= asked ? .alwaysFails : .failsWhenRun
     }
     if test.runs(with: .undecided) > 0 { return .undecided }
+    if test.expected != nil { return .expectedErrors }
     return test.passed == 0 ? .skipped : test.passed >= asked ? .alwaysPasses : .passesWhenRun
   }
 
@@ -142,11 +145,18 @@ package struct TestTable {
     guard runs > 1 else { return suite.passed.least }
     guard suite.unnamedFailed.most == 0 else { return nil }
     return max(
-      0, suite.attempted.most - tests.count { $0.tally.failed > 0 || $0.standing == .undecided })
+      0,
+      suite.attempted.most
+        - tests.count {
+          $0.tally.failed > 0 || [.undecided, .expectedErrors].contains($0.standing)
+        })
   }
 
   /// How many of the named tests have met a stall in some run.
   package var stalled: Int { tests.count { $0.tally.stalled != nil } }
+
+  /// How many of the named tests have met a fault in some run.
+  package var faulted: Int { tests.count { $0.tally.faulted != nil } }
 
   /// The number of runs that were to run a test, which are all but the focused runs that left it out.
   package func runs(of test: Test) -> Int { max(0, runs - (test.tally.leftOut ?? 0)) }

@@ -30,6 +30,10 @@ enum TestTableReport {
     let outcome: TestTable.Standing
     let runs: Runs
     let stalled_runs: Int
+    let faulted_runs: Int?
+    let expected_errors: Int?
+    let expected_error: String?
+    let verdict: FailedTest.Verdict?
     let failure_rate: Double
     let seeds: [String]
     let message: String?
@@ -50,6 +54,11 @@ enum TestTableReport {
         skipped: tally.runs(with: .skipped), undecided: tally.runs(with: .undecided),
         not_reached: table.runsThatMissed(test), left_out: tally.leftOut)
       stalled_runs = tally.stalled ?? 0
+      (faulted_runs, expected_errors) = (tally.faulted, tally.expected)
+      expected_error = tally.expectedError?.message
+      let verdicts: [FailedTest.Verdict] = test.findings.compactMap(
+        \.example.subject?.test?.verdict)
+      verdict = verdicts.contains(.wrongAnswer) ? .wrongAnswer : verdicts.first
       failure_rate = Double(tally.failed) / Double(max(1, table.runs(of: test), tally.failed))
       seeds = tally.failingSeeds.map(RunReport.seedText)
       message = tally.failure.flatMap { $0.message.isEmpty ? nil : $0.message }

@@ -113,6 +113,7 @@ final class DriverPool: ClientGroup {
     guard cluster.heal.hasHappened else { return }
     let now: LocalTime = effects.now
     delay = max(delay, endOfWork - options.end)
+    cluster.allowForKeepAlive(at: now)
     let areServersDue: Bool = now - options.end >= options.patience + cluster.overrun
     // An overdue driver may hold locks or messages, which the others and the final reads would miss.
     guard drivers.allSatisfy({ $0.overdue(.duringFaults) == nil }) else {

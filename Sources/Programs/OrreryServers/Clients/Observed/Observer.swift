@@ -51,6 +51,9 @@ final class Observer: ClientGroup {
       guard let (event, key, input) = ObservedEvent.read(line, of: "\(node.id)", in: workload.name)
       else { continue }
       reportCount += 1
+      if event == .lead, case .integer(let token) = key {
+        cluster.terms.note(token, of: node, within: workload.every, in: cluster)
+      }
       let shown: Value = JSON.scalar(input).masking(options.plan.secrets).value
       node.record(event.rawValue, key: key, input: shown, with: &effects)
     }
@@ -100,8 +103,14 @@ final class Observer: ClientGroup {
 
   /// Links that lose packets do so from the start.
   private var firstDisturbance: Nanoseconds? {
-    let world: Scenario.World = options.control.scenario.world
-    let links: [LinkConditions] = [world.links] + world.linkExceptions.map(\.conditions)
-    return links.allSatisfy { $0 == $0.calm } ? cluster.aftermath.firstFault : Nanoseconds.zero
+    options.hasLossyLinks ? Nanoseconds.zero : cluster.aftermath.firstFault
+  }
+}
+
+extension ServerOptions {
+  /// Whether some links lose, delay or damage packets without any fault.
+  var hasLossyLinks: Bool {
+    let world: Scenario.World = control.scenario.world
+    return !([world.links] + world.linkExceptions.map(\.conditions)).allSatisfy { $0 == $0.calm }
   }
 }

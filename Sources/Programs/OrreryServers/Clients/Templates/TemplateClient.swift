@@ -6,6 +6,7 @@ final class TemplateClient: TestClient {
   let node: HostedNode
   unowned let group: TestGroup
   let deadline: TestDeadline
+  let suite: OrdinarySuite? = nil
   var isDone: Bool = false
   private let composer: TestComposer
 

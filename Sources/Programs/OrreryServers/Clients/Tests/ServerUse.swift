@@ -32,9 +32,18 @@ struct ServerUse {
   /// Adds the roles that no test has used to the run's caveats, if the scenario expects connections.
   func report(to caveats: inout Caveats) {
     guard cluster.options.expectsConnections, cluster.started != nil else { return }
-    // A job that has done its work, such as a migration, takes no connections.
-    let servers: [HostedNode] = cluster.servers.filter { !$0.isDoneJob }
-    let used: [Int] = cluster.servers.filter { isUsed[$0.id.denseIndex] }.map(\.role)
+    // A job that has done its work, such as a migration, takes no connections, nor does a worker.
+    let servers: [HostedNode] = cluster.servers.filter {
+      !$0.isDoneJob && ($0.program.serverWorkspace == nil || !$0.program.published.isEmpty)
+    }
+    var used: [Int] = cluster.servers.filter { isUsed[$0.id.denseIndex] }.map(\.role)
+    // Tests use the servers behind the project's own service through that; roles come after those that they need.
+    for node in cluster.servers.reversed()
+    where used.contains(node.role) && node.program.isLikeContainer {
+      used += node.program.after.flatMap(cluster.options.cluster.nodes(of:)).map {
+        cluster[$0].role
+      }
+    }
     let unused: [String] = servers.filter { !used.contains($0.role) }.map {
       cluster.options.cluster.roles[$0.role].name
     }.distinct

@@ -11,6 +11,8 @@ import Supervisor
 protocol TestClient: Client {
   var group: TestGroup { get }
   var deadline: TestDeadline { get }
+  /// Nil unless its tests are ordinary ones.
+  var suite: OrdinarySuite? { get }
   var isDone: Bool { get set }
 }
 
@@ -42,19 +44,27 @@ extension TestClient {
   func begin(with effects: inout Effects<Frame>) { deadline.schedule(with: &effects) }
 
   func timerFired(_ timer: NodeTimer, with effects: inout Effects<Frame>) {
+    suite?.timerFired(timer)
+    guard suite?.isBetweenPasses != true else { return }
     if timer == .alert { deadline.followSteering(with: &effects) }
     guard timer == .end, !isDone, let outcome = deadline.advance(with: &effects) else { return }
     isDone = true
-    group.record(outcome)
+    group.record(outcome, isRepeated: suite?.episodes.isOver == true)
   }
 
   func observe(_ segments: [Segment], hasWritten: Bool) {
     group.serverUse.observe(segments)
+    suite?.episodes.observe(segments)
     deadline.observe(segments, hasWritten: hasWritten)
   }
 
   func act(with effects: inout Effects<Frame>) -> Bool {
-    if !isDone { deadline.hastenAfterDeadlock(with: &effects) }
+    let wasWaiting: Bool = suite?.isBetweenPasses == true
+    if !isDone, suite?.act(with: &effects) == true {
+      if wasWaiting { deadline.renew(with: &effects) }
+      return true
+    }
+    if !isDone, !wasWaiting { deadline.hastenAfterDeadlock(with: &effects) }
     if isDone { group.endIfDone(as: self, with: &effects) }
     return false
   }

@@ -25,6 +25,8 @@ final class TestDeadline {
 
   /// What the test has logged in its present life.
   var output: TestOutput = TestOutput()
+  /// Takes the failures that are no findings out of the outcome of a test program that hangs.
+  var reconsider: (inout SuiteOutcome) -> Void = { _ in }
   private let node: HostedNode
   private let cluster: Cluster
   private var stage: Stage = .distant
@@ -76,6 +78,13 @@ final class TestDeadline {
       isOpenEnded ? options.patience * 2 : (options.end - options.heal) + options.testOvertime
     let deadline: LocalTime = max(quietStart, aftermath) + granted + allowed
     effects.setTimer(NodeTimer.end, after: max(.zero, deadline - effects.now - options.patience))
+  }
+
+  /// Gives a test program that starts again after the heal as much time as it had at the heal.
+  func renew(with effects: inout Effects<Frame>) {
+    (stage, cycle) = (.distant, nil)
+    lastHeal = (cluster.heal.announcements, effects.now)
+    schedule(with: &effects)
   }
 
   /// A fault that a test injects lifts the deadline, and the next heal sets it anew.
@@ -140,7 +149,8 @@ final class TestDeadline {
     case .askedForTraceback(let watch, let survey, let places):
       node.stop(as: .finished)
       if watch != nil { cluster.judgeLateServer(until: "the test program's time was up") }
-      let outcome: SuiteOutcome = outcome
+      var outcome: SuiteOutcome = outcome
+      reconsider(&outcome)
       let hang: Hang = Hang(survey: survey, native: places, lines: output.maskedLines)
       judge(hang, after: watch, with: outcome)
       verdicts.judgeSanitizers(of: node, under: .testPasses)

@@ -37,6 +37,7 @@ final class TestGroup: ClientGroup {
       if stalledTests.contains(key: (result.logName ?? result.id).name) {
         result.hasMetStall = true
       }
+      tests.first?.suite?.judge.annotate(&result)
       return result
     }
     // A run that has reported no test has not reached the others either.
@@ -47,8 +48,11 @@ final class TestGroup: ClientGroup {
     caveats.metrics.append(Metric("tests that ran", hits: count.ran, of: count.ran + count.skipped))
   }
 
-  /// Adds the tests of a program that has ended, or has been stopped.
-  func record(_ outcome: SuiteOutcome) {
+  /// Adds the tests of a program that has ended, or has been stopped; those of a second pass are not counted again.
+  func record(_ outcome: SuiteOutcome, isRepeated: Bool) {
+    guard !isRepeated else {
+      return results += outcome.tests.filter { !$0.name.isEmpty || $0.status.isFailure }
+    }
     results += outcome.tests
     if let more = outcome.count { count = (count ?? TestCount()) + more }
     guard tests.count == 1, let round = options.machine?.round else { return }

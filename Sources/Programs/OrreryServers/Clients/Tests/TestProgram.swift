@@ -10,6 +10,7 @@ final class TestProgram: TestClient {
   let node: HostedNode
   unowned let group: TestGroup
   let deadline: TestDeadline
+  let suite: OrdinarySuite?
   let lack: String? = nil
   var isDone: Bool = false
 
@@ -17,6 +18,8 @@ final class TestProgram: TestClient {
     self.node = node
     self.group = group
     deadline = TestDeadline(of: node, in: group.cluster)
+    suite = group.cluster.episodes.map { OrdinarySuite(following: $0, on: node, in: group.cluster) }
+    if let suite { deadline.reconsider = { suite.judge.judge(&$0, hasHung: true) } }
   }
 
   private var options: ServerOptions { cluster.options }
@@ -29,20 +32,27 @@ final class TestProgram: TestClient {
 
   func judge(_ exit: ProgramExit) {
     node.state = .finished
-    isDone = true
+    isDone = suite?.episodes.isOver != false || suite?.episodes.options.repeats == false
     verdicts.count(.testPasses)
-    let outcome: SuiteOutcome = deadline.outcome
-    group.record(outcome)
+    var outcome: SuiteOutcome = deadline.outcome
+    let failureCount: Int = outcome.failures.count
+    suite?.judge.judge(&outcome, hasHung: false)
+    group.record(outcome, isRepeated: suite?.episodes.isOver == true)
+    // A failure that is no finding still gives the runner its exit code.
+    let isExplained: Bool =
+      outcome.failures.count < failureCount
+      || outcome.count == nil && suite?.judge.excuses(lastError: deadline.output.lastError) == true
     let hasSanitizerReport: Bool = !node.sanitizers.symptoms.isEmpty
     if !hasSanitizerReport, let doubt = SuiteDoubt(node: node, outcome: outcome, exit: exit).reason
     {
       verdicts.leaveUndecided(.testPasses, because: doubt)
-    } else if hasSanitizerReport || !exit.isSuccess
+    } else if hasSanitizerReport || !exit.isSuccess && !isExplained
       || outcome.tests.contains(where: \.status.isFailure)
     {
       fail(at: exit, with: outcome)
     }
-    judgeHistory()
+    if let suite { isDone = !suite.endPass(at: cluster.localTime(exit.time)) }
+    if isDone { judgeHistory() }
   }
 
   /// Also after a failed test, so that a known failure hides no anomaly.
@@ -101,8 +111,10 @@ final class TestProgram: TestClient {
       return Symptom(kind: test.symptom, detail: "\(test.detail), and \(end)", facts: facts)
     }
     facts.lastError = deadline.output.lastError
+    let ending: String =
+      end + (suite?.episodes.isOver == true ? " when it ran again after the heal" : "")
     let error: String = facts.lastError.map { " after \($0)" } ?? ""
-    return Symptom(kind: "failed its test: it \(end)\(error)", detail: end, facts: facts)
+    return Symptom(kind: "failed its test: it \(ending)\(error)", detail: ending, facts: facts)
   }
 }
 

@@ -14,6 +14,8 @@ struct TestBoundaries {
     case continues(String)
     /// A test has ended; TAP and Rust's harness report nothing else.
     case ends(String)
+    /// pytest has reported the outcome of the announced test, whose teardown follows.
+    case tearsDown
   }
 
   /// The most bytes that are read of one write or one line, which is more than a runner's line about a test has.
@@ -22,6 +24,9 @@ struct TestBoundaries {
   private static let dots: String = " ... "
   /// What pytest writes before those dots while it imports the tests.
   private static let collection: String = "collecting"
+
+  /// How pytest ends the line of a test that has run.
+  private static let outcomes: [String] = ["PASSED", "FAILED", "ERROR", "XFAIL", "XPASS"]
 
   private var line: [UInt8] = []
   private var previousLine: [UInt8] = []
@@ -34,6 +39,9 @@ struct TestBoundaries {
     var rest: ArraySlice<UInt8> = bytes[...]
     while !rest.isEmpty {
       let end: Int? = rest.firstIndex(of: UInt8(ascii: "\n"))
+      if isSettled, end == nil, line.last == UInt8(ascii: " "), isOutcome(rest) {
+        events.append(.tearsDown)
+      }
       line += rest[..<(end ?? rest.endIndex)].prefix(Self.longestText - line.count)
       if !isSettled, let event = end == nil ? eventOfUnfinishedLine : Self.event(ofLine: text) {
         events.append(event)
@@ -43,6 +51,14 @@ struct TestBoundaries {
       (previousLine, line, isSettled, rest) = (line, [], false, rest[(end + 1)...])
     }
     return events
+  }
+
+  /// Whether some bytes begin with one of pytest's outcomes, perhaps after a colour.
+  private func isOutcome(_ bytes: ArraySlice<UInt8>) -> Bool {
+    let isColoured: Bool = bytes.first == 0x1b
+    let word: ArraySlice<UInt8> =
+      isColoured ? bytes.drop { $0 != UInt8(ascii: "m") }.dropFirst() : bytes
+    return Self.outcomes.contains { word.starts(with: $0.utf8) }
   }
 
   private var text: String {

@@ -114,6 +114,8 @@ final class TestStalls {
     case .pauses(let name):
       paused.insert(name)
       running.removeAll { $0.name == name }
+    case .tearsDown:
+      if conditions.pausesAtTests { kernel.streams.step.testStages.append(.teardown) }
     case .ends(let name):
       let isAnnounced: Bool = isInTest
       running.removeAll { $0.name == name }
@@ -135,6 +137,7 @@ final class TestStalls {
     let isAlone: Bool = running.isEmpty && !isSubtest
     if !isSubtest { running.append((name, thread.process)) }
     if conditions.sharesStart, uses.count == 1 { kernel.streams.step.hasBegunTests = true }
+    if conditions.pausesAtTests, !isSubtest { kernel.streams.step.testStages.append(.test(name)) }
     beginUse(of: name, by: thread)
     kernel.host?.sightings?.forgetLookups()
     label = name

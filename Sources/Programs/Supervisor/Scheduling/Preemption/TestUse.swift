@@ -10,9 +10,18 @@ package struct TestUse: Sendable {
   package internal(set) var files: Set<String> = []
 }
 
+/// A part of a suite's run whose beginning the runner's output shows.
+package enum TestStage: Hashable, Sendable {
+  case test(String)
+  /// The teardown of the last test.
+  case teardown
+}
+
 /// Receives what the tests of a run have done.
 package final class TestUseLog: @unchecked Sendable {
   package var uses: [TestUse] = []
+  /// For ordinary tests, the activity of the cluster before the first announced test, and then during each.
+  package var activities: [UInt64] = []
 
   package init() {}
 }

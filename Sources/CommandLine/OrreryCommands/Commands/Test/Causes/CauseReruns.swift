@@ -1,6 +1,7 @@
 import Exploration
 import OrreryCapture
 import OrreryPlatform
+import OrreryRunners
 import OrreryWorkers
 import ProtocolKit
 import Simulation
@@ -27,6 +28,8 @@ final class CauseReruns {
     /// The tests in the order in which they began, by their names in the log.
     let tests: [TestName]
     let stalls: [CapturedStall]
+    /// The ordinary tests that a fault has hit, by their announced names, each with that fault in words.
+    let faults: [(test: String, fault: String)]
   }
 
   /// When no further rerun may begin; nil for never.
@@ -67,7 +70,8 @@ final class CauseReruns {
       return Result(
         signatures: outcome.findings.map(\.signature), isUndecided: outcome.verdict == .unknown,
         mayHideFailures: outcome.findings.contains(where: \.mayHideFailures),
-        tests: outcome.testResults.inOrderOfLog.map { $0.logName ?? $0.id }, stalls: capture.stalls)
+        tests: outcome.testResults.inOrderOfLog.map { $0.logName ?? $0.id }, stalls: capture.stalls,
+        faults: outcome.faultsOfTests)
     }
     return known[trial]
   }
@@ -100,6 +104,16 @@ final class CauseReruns {
     }
     (isBroken, isExhausted) = (value == nil, value == nil)
     return value
+  }
+}
+
+extension Outcome {
+  /// Go's subtests share the fault of their parent.
+  fileprivate var faultsOfTests: [(test: String, fault: String)] {
+    var known: Set<String> = []
+    return testResults.inOrderOfLog.compactMap { result in
+      result.fault.map { (test: (result.logName ?? result.id).selectable.name, fault: $0) }
+    }.filter { known.insert($0.test).inserted }
   }
 }
 

@@ -106,6 +106,12 @@ extension CauseSearch {
     } else {
       cause.seed = failing[0].seed
     }
+    if let tests = choice.faultedTests, tests.count <= 1, choice.stalls == nil || signatures != nil
+    {
+      cause.replayOptions += TestReplayCommand.words(
+        for: .faultsIn, tests.first ?? TestVariations.none)
+      (cause.seed, signatures) = (trial.seed, lab.reruns[trial]?.signatures)
+    }
     let isFirst: Bool =
       signatures.map { $0.first == finding.signature }
       ?? (cause.seed == finding.seed && finding.isFurther != true)
@@ -130,9 +136,11 @@ extension CauseSearch {
     else { return nil }
     let isPath = { (word: String) in MachinePath.isFile(word) || MachinePath.isFolder(word) }
     let isWhole: Bool = tests.isEmpty && !varied.contains(.order)
+    let named: [String] = TestRunner.namingEveryTest(typed)
+    let known: [String] = JestShuffle.isMarked(named) ? named : typed
     guard
       let command = isWhole
-        ? typed : machine.suite.nativeCommand(for: typed, running: tests, isPath: isPath)
+        ? typed : machine.suite.nativeCommand(for: known, running: tests, isPath: isPath)
     else { return nil }
     var words: [String] = machine.conditions.timeZone.map { ["env", "TZ=\($0)"] } ?? []
     // Go would otherwise print the result of its last run.

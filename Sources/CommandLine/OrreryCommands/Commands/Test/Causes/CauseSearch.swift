@@ -19,14 +19,6 @@ struct CauseSearch {
   private static let expectedFailures: Int = 3
   /// The most such seeds, for a rare failure.
   private static let mostResamples: Int = 24
-  /// A shift of the clocks that no deadline notices, and that gives a generator seeded from them other numbers.
-  private static let nudge: Nanoseconds = .microseconds(1)
-  /// A failure in more than one run of so many gets a second nudge, since other numbers may well fail too.
-  private static let frequentOneIn: Int = 8
-  /// From this second of a minute on, a failure that goes with a later clock may be about the change of the minute.
-  private static let lastClearSecond: Int = 55
-  /// How many later seconds are then tried for a second failure.
-  private static let laterSeconds: Int64 = 8
   /// The variations in the order in which they are left out; of two that are each enough, the later one stays.
   static let suspects: [Variation] = [
     .speed, .fileTimes, .shortTransfers, .ports, .processors, .packages, .timeOfDay, .timeZone,
@@ -49,7 +41,7 @@ struct CauseSearch {
   /// Whether the run is another if the clocks start a microsecond later.
   var isSeededFromClock: Bool = false
   /// The number of seeds that may still test whether chance alone is the cause.
-  private var resamples: Int
+  var resamples: Int
 
   init(
     for group: CampaignResult.Group, failingIn failing: [Trial], passingIn passing: [UInt64],
@@ -70,15 +62,7 @@ struct CauseSearch {
   }
 
   mutating func run() -> FailureCause {
-    if lab.context.arguments[.faults] != nil {
-      guard let signatures = lab.reruns.signaturesWithoutFaults(of: trial.seed) else {
-        return unknown
-      }
-      guard signatures.contains(finding.signature) else {
-        return described(
-          "the injected faults; the replay names the deciding one", as: [Self.faultKind])
-      }
-    }
+    if let cause = causeInFaults() { return cause }
     if !reduceToCommonVariations() {
       if attempt({ $0.choice.stalls = [] }) {
         reduceVariations()
@@ -103,10 +87,7 @@ struct CauseSearch {
   /// Makes the run quick to replay, and says what the search has shown.
   private mutating func conclude() -> FailureCause {
     let isFinished: Bool = !lab.reruns.isExhausted
-    // Random numbers may also fail after a nudge, so a date or a time of day is blamed only after some more.
-    if !isSeededFromClock, needsOnlyClock {
-      isSeededFromClock = passes(ifClockIsAhead: Self.nudge * 3) || dependsOnSecondsOfClock
-    }
+    checkWhetherClockOnlySeeds()
     selectTest()
     attempt { $0.choice.varied.removeAll { $0 == .focus } }
     // A replay has the seed's own budget.
@@ -174,21 +155,14 @@ struct CauseSearch {
   }
 
   var canSelect: Bool {
-    SuitePlan.canSelect(in: lab.context.arguments.words, under: lab.machine(of: trial).suite.order)
+    TestRunner.canSelect(in: lab.context.arguments.words, under: lab.machine(of: trial).suite.order)
   }
 
   /// Whether the run needs a certain hash seed or certain random numbers.
   var needsChance: Bool { trial.choice.varied.contains { $0 == .hashSeeds || $0 == .randomBytes } }
 
-  /// Whether the run differs from the usual one only in when its clock starts.
-  var needsOnlyClock: Bool {
-    !trial.choice.varied.isEmpty
-      && trial.choice.varied.allSatisfy { $0 == .date || $0 == .timeOfDay }
-      && stalls.isEmpty
-  }
-
   /// The variations that every failing run has had, among which a single cause must be.
-  private var common: [Variation] {
+  var common: [Variation] {
     Variation.allCases.filter { variation in
       failing.allSatisfy { $0.choice.varied.contains(variation) }
     }
@@ -216,62 +190,6 @@ struct CauseSearch {
       reduce { !$0.isRandomSource }
     }
     reduce(variationsWhere: \.isRandomSource)
-  }
-
-  var dependsOnLastDigitsOfClock: Bool {
-    passes(ifClockIsAhead: Self.nudge)
-      || failing.count * Self.frequentOneIn > lab.runs && passes(ifClockIsAhead: Self.nudge * 2)
-  }
-
-  /// Whether the failure comes and goes with the clock's seconds, as it does if they seed a generator.
-  private var dependsOnSecondsOfClock: Bool {
-    guard let gap: Int64 = (1...2).first(where: { passes(ifClockIsAhead: .seconds($0)) }) else {
-      return false
-    }
-    // At a minute's end, one second more may be another hour or day; only random numbers would then fail again.
-    return lab.machine(of: trial).start.seconds % 60 < Self.lastClearSecond
-      || (gap + 1...gap + Self.laterSeconds).contains { seconds in
-        var later: Trial = trial
-        later.choice.clockOffset = .seconds(seconds)
-        return shows(later) == true
-      }
-  }
-
-  private var dependsOnWallClock: Bool {
-    [Self.nudge, Self.nudge * 2].contains { offset in
-      var nudged: Trial = trial
-      (nudged.choice.clockOffset, nudged.choice.keepsUptime) = (offset, true)
-      return shows(nudged) == false
-    }
-  }
-
-  /// Whether the failure goes with the other hash seed; older versions of Go mix the monotonic clock into theirs.
-  private var dependsOnHashSeed: Bool {
-    var other: Trial = trial
-    other.choice.varied = Variation.allCases.filter {
-      trial.choice.varied.contains($0) != ($0 == .hashSeeds)
-    }
-    return common.contains(.hashSeeds) && shows(other) == false
-  }
-
-  private func passes(ifClockIsAhead offset: Nanoseconds) -> Bool {
-    var nudged: Trial = trial
-    nudged.choice.clockOffset = offset
-    return shows(nudged) == false && shows(trial) == true
-  }
-
-  /// Looks for a time of day that is enough, if the run depends on the clock's last digits; returns whether one is.
-  @discardableResult
-  mutating func resampleIfSeededFromClock() -> Bool {
-    isSeededFromClock = dependsOnLastDigitsOfClock
-    // Chance is now the likely cause, so it is worth more seeds.
-    if isSeededFromClock { resamples *= 2 }
-    if isSeededFromClock, !dependsOnWallClock, dependsOnHashSeed {
-      isSeededFromClock = false
-      return resample([.hashSeeds])
-    }
-    return isSeededFromClock && lab.draws.variations.choice.varied.contains(.timeOfDay)
-      && resample([.timeOfDay])
   }
 
   /// Looks for a seed in which chance is enough, if all else that the run needs may only have moved its numbers.

@@ -77,7 +77,9 @@ final class TestCauses {
   func reserve(for result: CampaignResult, of seconds: TimeInterval) -> TimeInterval {
     let perRun: TimeInterval =
       Date().timeIntervalSince(began) * Double(jobs) / Double(max(1, result.runs))
-    let count: Int = result.groups.count { $0.count < result.runs }
+    let count: Int = result.groups.count {
+      $0.count < result.runs || $0.example.subject?.test?.verdict != nil
+    }
     return min(Double(count) * Self.usualReruns * perRun, seconds * Self.largestShare)
   }
 
@@ -126,6 +128,8 @@ final class TestCauses {
       guard group.cause == nil, finding.property == Finding.testProperty,
         finding.replayObstacle == nil
       else { return false }
+      // The tests have passed without faults, however often they fail with them.
+      if finding.subject?.test?.verdict != nil { return true }
       let failsWhenCalm: Bool =
         failing[finding.signature]?.usual.contains { draws.round(of: $0).isCalm } == true
       return !failsWhenCalm || group.count < table.runs && !constant.contains(finding.signature)

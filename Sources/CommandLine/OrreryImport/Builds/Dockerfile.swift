@@ -1,0 +1,168 @@
+import OrreryImages
+import Terminal
+import Text
+
+/// What one stage of a Dockerfile says about how its program starts; no instruction is carried out.
+struct Dockerfile {
+  /// A file or folder of the build context, with the path that it has in the image.
+  typealias Copy = (source: String, target: String)
+
+  /// The image on which the stage is built, without the stages between.
+  private(set) var base: String = ""
+  private(set) var workdir: String = "/"
+  private(set) var entrypoint: [String] = []
+  private(set) var command: [String] = []
+  private(set) var environment: [(name: String, text: String)] = []
+  private(set) var copies: [Copy] = []
+  /// The packages or files of the last `go build` of any stage.
+  private(set) var goPackages: [String]?
+  /// Whether this stage itself has set `command`, which an `ENTRYPOINT` then leaves in place.
+  private var hasOwnCommand: Bool = false
+
+  /// Reads the stage `target`, or else the last; `context` is the absolute path of the build context.
+  init(
+    _ text: String, stage target: String?, arguments: [(name: String, text: String)],
+    context: String
+  ) {
+    var (stages, name): ([(name: String, stage: Dockerfile)], String?) = ([], nil)
+    var values: [(name: String, text: String)] = arguments
+    for (verb, written) in Self.instructions(in: text) {
+      let rest: String =
+        ["CMD", "ENTRYPOINT", "RUN"].contains(verb) ? written : expanding(written, with: values)
+      let words: [String] = Self.list(rest) ?? ShellWord.split(rest) ?? []
+      if verb == "ARG" {
+        values = Self.assignments(in: words) + values
+      } else if verb != "FROM" {
+        follow(verb, rest, words, in: context, after: stages)
+      } else if name != nil, name == target?.lowercased() {
+        return
+      } else {
+        stages.append((name ?? "", self))
+        let operands: [String] = words.filter { !$0.hasPrefix("--") }
+        begin(from: operands.first ?? "", after: stages)
+        name = operands.count > 2 ? operands[2].lowercased() : "\(stages.count - 1)"
+      }
+    }
+  }
+
+  private init() {}
+
+  private mutating func begin(from image: String, after stages: [(name: String, stage: Dockerfile)])
+  {
+    let (parent, packages): (Dockerfile?, [String]?) = (
+      stages.last { $0.name == image.lowercased() }?.stage, goPackages
+    )
+    self = parent ?? Dockerfile()
+    (base, goPackages, hasOwnCommand) = (parent?.base ?? image, packages, false)
+  }
+
+  private mutating func follow(
+    _ verb: String, _ rest: String, _ words: [String], in context: String,
+    after stages: [(name: String, stage: Dockerfile)]
+  ) {
+    let program: [String] = Self.list(rest) ?? ["/bin/sh", "-c", rest]
+    switch verb {
+    case "WORKDIR": workdir = path(words.first ?? ".")
+    case "CMD": (command, hasOwnCommand) = (program, true)
+    case "ENTRYPOINT": (entrypoint, command) = (program, hasOwnCommand ? command : [])
+    case "ENV" where words.first?.contains("=") == false:
+      environment.append((words[0], words.dropFirst().joined(separator: " ")))
+    case "ENV": environment += Self.assignments(in: words)
+    case "COPY", "ADD": copy(words, from: context, after: stages)
+    case "RUN": goPackages = Self.packages(ofGoBuildIn: words) ?? goPackages
+    default: break
+    }
+  }
+
+  private mutating func copy(
+    _ words: [String], from context: String, after stages: [(name: String, stage: Dockerfile)]
+  ) {
+    let operands: [String] = words.filter { !$0.hasPrefix("--") }
+    guard let written = operands.last else { return }
+    let from: String? = words.first { $0.hasPrefix("--from=") }?.after("=")?.lowercased()
+    let target: String = path(written)
+    for operand in operands.dropLast() {
+      let stage: Dockerfile? = stages.last { $0.name == from }?.stage
+      // What an earlier stage has copied from the context comes along with the folder that holds it.
+      copies += (stage?.copies ?? []).compactMap { copy in
+        let folder: String = UserPath.normalized(operand)
+        return copy.target.hasPrefix(folder + "/")
+          ? (copy.source, target + copy.target.dropFirst(folder.count)) : nil
+      }
+      let source: String? =
+        from == nil
+        ? UserPath.normalized("\(context)/\(operand)")
+        : stage?.copies.source(of: UserPath.normalized(operand))
+      guard let source, UserPath.isFile(source) || UserPath.isFolder(source) else { continue }
+      let isIntoFolder: Bool =
+        UserPath.isFile(source)
+        && (written.hasSuffix("/") || written.hasSuffix(".") || operands.count > 2
+          || target == workdir)
+      copies.append(
+        (source, isIntoFolder ? UserPath.normalized("\(target)/\(source.fileName)") : target))
+    }
+  }
+
+  private func path(_ written: String) -> String {
+    UserPath.normalized(written.hasPrefix("/") ? written : "\(workdir)/\(written)")
+  }
+
+  /// Replaces `$NAME`, `${NAME}` and `${NAME:-default}`; the first value of a name in `arguments` is its default.
+  private func expanding(_ text: String, with arguments: [(name: String, text: String)]) -> String {
+    text.replacing(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/) { match in
+      (arguments + environment).last { $0.name == match.1 ?? match.2 ?? "" }?.text
+        ?? String(match.3 ?? "")
+    }
+  }
+
+  /// The instructions with their continuation lines joined, and without comments and the bodies of here-documents.
+  private static func instructions(in text: String) -> [(verb: String, rest: String)] {
+    var (all, pending, delimiter): ([(verb: String, rest: String)], String, Substring?) = (
+      [], "", nil
+    )
+    for line in text.split(whereSeparator: \.isNewline).map({ String($0).trimmed }) {
+      guard delimiter == nil else {
+        if line[...] == delimiter { delimiter = nil }
+        continue
+      }
+      guard !line.hasPrefix("#"), !line.isEmpty else { continue }
+      pending += line.hasSuffix("\\") ? line.dropLast() + " " : line
+      guard !line.hasSuffix("\\") else { continue }
+      let verb: Substring = pending.prefix { !$0.isWhitespace }
+      all.append((verb.uppercased(), String(pending.dropFirst(verb.count)).trimmed))
+      (delimiter, pending) = (pending.firstMatch(of: /<<-?["']?([A-Za-z_]\w*)/)?.1, "")
+    }
+    return all
+  }
+
+  /// The words of an instruction in the form of a JSON list; nil for the form of a shell.
+  private static func list(_ rest: String) -> [String]? {
+    guard rest.hasPrefix("[") else { return nil }
+    return (try? JSON5Parser.parse(SourceText(bytes: Array(rest.utf8), file: "Dockerfile")))?
+      .scalars
+  }
+
+  private static func assignments(in words: [String]) -> [(name: String, text: String)] {
+    words.compactMap { word in word.before("=").map { ($0, String(word.dropFirst($0.count + 1))) } }
+  }
+
+  private static func packages(ofGoBuildIn words: [String]) -> [String]? {
+    guard let start = words.firstRange(of: ["go", "build"])?.upperBound else { return nil }
+    let own: ArraySlice<String> = words[start...].prefix { !["&&", "||", ";"].contains($0) }
+    let valued: [String] = [
+      "-o", "-ldflags", "-gcflags", "-tags", "-mod", "-installsuffix", "-buildmode",
+    ]
+    return zip([""] + own, own).filter { !valued.contains($0) && !$1.hasPrefix("-") }.map(\.1)
+  }
+}
+
+extension [Dockerfile.Copy] {
+  /// The existing file or folder of this machine that an absolute path of the image shows; the last copy counts.
+  func source(of path: String) -> String? {
+    reversed().lazy.filter {
+      path == $0.target || path.hasPrefix($0.target == "/" ? "/" : $0.target + "/")
+    }
+    .map { UserPath.normalized($0.source + "/" + path.dropFirst($0.target.count)) }
+    .first { UserPath.isFile($0) || UserPath.isFolder($0) }
+  }
+}

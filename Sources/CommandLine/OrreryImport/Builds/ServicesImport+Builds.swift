@@ -1,0 +1,55 @@
+import OrreryImages
+import OrreryLinux
+import OrreryPlatform
+import Terminal
+import Text
+
+/// Starts the project's own services, those with `build`, for `orrery test --with`.
+extension ServicesImport {
+  /// Where the programs that Orrery compiles for such services are kept, relative to the current folder.
+  private static let programFolder: String = ".orrery/test/services"
+
+  /// Adds a service that runs from the working folder; returns the obstacle if it cannot.
+  mutating func add(
+    unbuilt service: ComposeService, builtBy builder: ComposeService, among all: [ComposeService]
+  )
+    -> UnbuiltService.Obstacle?
+  {
+    let unbuilt: UnbuiltService = UnbuiltService(service, builtBy: builder, among: all)
+    // Tests run against a stack that is up, so the service waits for all servers, whatever its `depends_on`.
+    let needed: [String] = all.filter { other in
+      roleNames.contains(other.role)
+        && (other.kind != nil || service.dependencies.contains { $0.name == other.name })
+    }.map(\.role)
+    do throws(UnbuiltService.Obstacle) {
+      let keys: JSON5Value = try unbuilt.keys(after: needed) {
+        (packages, folder) throws(UnbuiltService.Obstacle) in
+        try Self.compile(packages, in: folder, as: service.role)
+      }
+      add(role: service.role, count: .integer(service.replicas), keys: keys)
+    } catch {
+      return error
+    }
+    allowForStart(of: nil)
+    options = options.setting(
+      "variables", to: .list(service.project.variableFiles.map(JSON5Value.text)))
+    let folder: String = service.project.relative(unbuilt.folder)
+    caller.note(
+      "no image of \(service.name) is built; running its command from \(folder == "." ? "the working folder" : folder), "
+        + "with your own runtime: \(unbuilt.written.joined(separator: " ").replacing("$$", with: "$"))"
+    )
+    return nil
+  }
+
+  private static func compile(_ packages: [String], in folder: String, as name: String)
+    throws(UnbuiltService.Obstacle) -> String
+  {
+    let path: String = MachinePath.absolute("\(programFolder)/\(name)")
+    do throws(ImageError) {
+      _ = try MachineTool.output(of: ["env", "-C", folder, "go", "build", "-o", path] + packages)
+    } catch {
+      throw UnbuiltService.Obstacle(words: "go build failed: \(error)")
+    }
+    return path
+  }
+}

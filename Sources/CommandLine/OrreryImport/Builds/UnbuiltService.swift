@@ -1,0 +1,219 @@
+import OrreryImages
+import OrreryLinux
+import OrreryPlatform
+import Terminal
+import Text
+
+/// A Compose service with `build` whose image is missing, as a server that runs from the working folder.
+///
+/// Its command comes from the Compose file or the Dockerfile. The paths of the image become those of the files from
+/// which they are copied or mounted, and programs are the user's own.
+struct UnbuiltService {
+  /// Why a service cannot run in this way, as a clause.
+  struct Obstacle: Error { let words: String }
+
+  /// The programs that only reap children, and run the rest of their command.
+  private static let reapers: [String] = ["tini", "dumb-init", "tini-static"]
+  /// The folders of an image's `PATH` into which Dockerfiles copy their scripts.
+  private static let programFolders: [String] = ["/usr/local/bin", "/usr/bin", "/bin"]
+  /// The variables of a Dockerfile that describe the image's own installation.
+  private static let installationNames: [String] = [
+    "HOME", "VIRTUAL_ENV", "GEM_HOME", "GOPATH", "JAVA_HOME",
+  ]
+  private static let installationPrefixes: [String] = [
+    "UV_", "POETRY_", "PIP_", "BUNDLE_", "PYTHONDONT", "PYTHONUSER",
+  ]
+  /// The keys of the converted service that mean the same without an image.
+  private static let keptKeys: [String] = [
+    "env_file", "publish", "aliases", "hostname", "network_of", "extra_hosts", "restart",
+    "restart_after_success",
+    "restart_policy", "stop_grace", "stop_signal", "processors", "descriptors",
+  ]
+
+  private let service: ComposeService
+  private let context: String
+  private let dockerfile: Dockerfile?
+  private let copies: [Dockerfile.Copy]
+  private let workdir: String
+
+  /// `service` has been converted, and `builder` is the service whose `build` makes its image.
+  init(_ service: ComposeService, builtBy builder: ComposeService, among all: [ComposeService]) {
+    (self.service, context, dockerfile) = (service, builder.buildContext, builder.dockerfile)
+    let mounts: [Dockerfile.Copy] = service.mounts(among: all).filter(\.isCopied).map {
+      ($0.store, $0.target)
+    }
+    copies = (dockerfile?.copies ?? []) + mounts.sorted { $0.target.count < $1.target.count }
+    workdir = service.keys[["workdir"]]?.scalar ?? dockerfile?.workdir ?? "/"
+  }
+
+  /// The folder of this machine in which the command starts.
+  ///
+  /// If the image's is put together from several copies, it is the one in which most of them have the same path.
+  var folder: String {
+    if let source = copies.source(of: workdir), UserPath.isFolder(source) { return source }
+    let prefix: String = workdir == "/" ? "" : workdir
+    let parents: [String] = copies.compactMap { source, target in
+      let rest: Substring = target.dropFirst(prefix.count)
+      return target.hasPrefix(prefix + "/") && source.hasSuffix(rest)
+        ? String(source.dropLast(rest.count)) : nil
+    }
+    return parents.max { one, other in parents.count { $0 == one } < parents.count { $0 == other } }
+      ?? context
+  }
+
+  /// The command as the container would run it, with `$` doubled where Compose must not replace it.
+  var written: [String] {
+    let escaped = { (words: [String]?) -> [String] in
+      (words ?? []).map { $0.replacing("$", with: "$$") }
+    }
+    let (entrypoint, command): ([String]?, [String]?) = (
+      service.keys[["entrypoint"]]?.scalars.filter { !$0.isEmpty },
+      service.keys[["command"]]?.scalars
+    )
+    // As in Docker, another entrypoint also drops the image's command.
+    let words: [String] =
+      (entrypoint ?? escaped(dockerfile?.entrypoint))
+      + (command ?? (entrypoint == nil ? escaped(dockerfile?.command) : []))
+    guard let first = words.first, Self.reapers.contains(first.fileName) else { return words }
+    return Array(words.dropFirst().drop { $0.hasPrefix("-") })
+  }
+
+  /// The keys of its role; `compile` builds packages of Go in a folder, and returns the path of the program.
+  func keys(
+    after roles: [String],
+    compilingBy compile: (_ packages: [String], _ folder: String) throws(Obstacle) -> String
+  ) throws(Obstacle) -> JSON5Value {
+    guard let first = written.first else {
+      throw Obstacle(
+        words: dockerfile == nil
+          ? "it has no command and no Dockerfile" : "it has no command of its own")
+    }
+    var head: [String]? = program(first)
+    if head == nil, let packages = dockerfile?.goPackages {
+      head = [try compile(packages, context)]
+    }
+    guard let head else { throw Obstacle(words: "there is no program \(first) here") }
+    let here: String = FileManager.default.currentDirectoryPath
+    let own: [(key: String, value: JSON5Value)] = [
+      ("command", command(head + written.dropFirst().map(translating))),
+      (
+        "workspace",
+        .text(
+          [here, service.project.folder].first { (folder + "/").hasPrefix($0 + "/") } ?? folder)
+      ),
+      ("env", .object(of: environment.map { ($0.name, .text(translating($0.text))) })),
+      ("after", .list(roles.map(JSON5Value.text))),
+    ]
+    let kept: [(String, JSON5Value)] = service.keys.children.filter {
+      Self.keptKeys.contains($0.step)
+    }.map { ($0.step, $0.value) }
+    return .object(of: own + kept + (readiness.map { [("ready", $0)] } ?? []))
+  }
+
+  /// A health check whose program this machine lacks is left out, and the service's port then shows its readiness.
+  private var readiness: JSON5Value? {
+    guard let ready = service.keys[["ready"]] else { return nil }
+    guard let check = ready[["command"]]?.scalars, let first = check.first else { return ready }
+    let isShell: Bool = check.count == 3 && check[1] == "-c"
+    guard let head = program(first),
+      !isShell || program(String(check[2].prefix { !$0.isWhitespace })) != nil
+    else {
+      return nil
+    }
+    return ready.setting("command", to: command(head + check.dropFirst().map(translating)))
+  }
+
+  private func command(_ words: [String]) -> JSON5Value {
+    .list(
+      (["/usr/bin/env", "-u", "PWD", "-C", folder.replacing("$", with: "$$")] + words).map(
+        JSON5Value.text))
+  }
+
+  /// The Dockerfile's variables, and then those of Compose; one that an `env_file` sets is left to that file.
+  private var environment: [(name: String, text: String)] {
+    let own: [(name: String, text: String)] = (service.keys[["env"]]?.children ?? []).map {
+      ($0.step, $0.value.scalar ?? "")
+    }
+    let resolved: [String] = own.map(\.name) + service.namesInEnvironmentFiles
+    let inherited: [(name: String, text: String)] = (dockerfile?.environment ?? []).filter {
+      name, _ in
+      !resolved.contains(name) && !Self.installationNames.contains(name)
+        && !Self.installationPrefixes.contains(where: name.hasPrefix)
+    }.map { ($0.name, $0.text.replacing("$", with: "$$")) }
+    var known: Set<String> = []
+    return (inherited + own).reversed().filter {
+      ServicesImport.isSettable($0.name) && known.insert($0.name).inserted
+    }.reversed()
+  }
+
+  /// The words that start a program of the image on this machine; nil if it is not here.
+  private func program(_ word: String) -> [String]? {
+    let places: [String] =
+      word.contains("/")
+      ? [word.hasPrefix("/") ? word : "\(workdir)/\(word)"]
+      : Self.programFolders.map { "\($0)/\(word)" }
+    if let path = places.compactMap({ copies.source(of: UserPath.normalized($0)) }).first(
+      where: UserPath.isFile)
+    {
+      // A Dockerfile may make a script executable.
+      return MachinePath.isProgram(path) ? [path] : Self.interpreter(of: path) + [path]
+    }
+    let names: [String] = [word.fileName] + (word.fileName == "python" ? ["python3"] : [])
+    let isOfProject: Bool = word.contains("/") && !word.contains("bin/")
+    return isOfProject ? nil : names.first { MachinePath.path(ofProgram: $0) != nil }.map { [$0] }
+  }
+
+  private static func interpreter(of script: String) -> [String] {
+    let line: String = String(
+      decoding: (FileManager.default.contents(atPath: script) ?? Data()).prefix { $0 != 10 },
+      as: UTF8.self)
+    return line.following("#!").flatMap(ShellWord.split) ?? ["/bin/sh"]
+  }
+
+  /// Replaces in a word or a line of a shell each absolute path of the image that leads to a file of the project.
+  private func translating(_ text: String) -> String {
+    text.replacing(#/(^|[\s=:'"])(/[\w.+-]+(?:/[\w.+-]+)*)/#) { match in
+      let path: String = String(match.2)
+      return match.1 + (copies.source(of: path) ?? (path == workdir ? folder : path))
+    }
+  }
+}
+
+extension ComposeService {
+  /// The absolute path of the build context.
+  var buildContext: String {
+    let build: JSON5Value? = resolved[["build"]]
+    return UserPath.normalized(
+      project.absolute(build?.scalar ?? build?[["context"]]?.scalar ?? "."))
+  }
+
+  /// The stage of the Dockerfile that the service builds; nil if it builds none, or the file is missing.
+  var dockerfile: Dockerfile? {
+    guard let build = resolved[["build"]] else { return nil }
+    let name: String = build[["dockerfile"]]?.scalar ?? "Dockerfile"
+    let data: Data? = FileManager.default.contents(
+      atPath: name.hasPrefix("/") ? name : "\(buildContext)/\(name)")
+    guard
+      let text = build[["dockerfile_inline"]]?.scalar
+        ?? data.map({ TextEncoding.text(of: Array($0)) })
+    else {
+      return nil
+    }
+    // The scenario must hold no value of the user's variables, so arguments that refer to any keep their defaults.
+    let arguments: [(name: String, text: String)] = (written[["build", "args"]]?.children ?? [])
+      .compactMap { step, value in
+        guard let text = value.scalar, !text.contains("$") else { return nil }
+        return Int(step) == nil
+          ? (step, text) : text.before("=").map { ($0, String(text.dropFirst($0.count + 1))) }
+      }
+    return Dockerfile(
+      text, stage: build[["target"]]?.scalar, arguments: arguments, context: buildContext)
+  }
+
+  fileprivate var namesInEnvironmentFiles: [String] {
+    var variables: ComposeVariables = ComposeVariables()
+    return (keys[["env_file"]]?.scalars ?? []).flatMap {
+      variables.read(project.absolute($0)) ?? []
+    }.map(\.name)
+  }
+}

@@ -1,0 +1,91 @@
+import Determinism
+import OrreryRunners
+import ProtocolKit
+import Supervisor
+import Text
+
+/// Leads a test program of ordinary tests through its two passes: one under faults, and one after the heal.
+final class OrdinarySuite {
+  let episodes: TestEpisodes
+  var judge: OrdinaryJudge
+  private let node: HostedNode
+  private unowned let cluster: Cluster
+  /// When the first pass ended; nil before that, and once the second pass is due.
+  private var waitingSince: LocalTime?
+  /// How many episodes had begun when the limit on one test was last set.
+  private var timedEpisodes: Int = 0
+
+  init(following episodes: TestEpisodes, on node: HostedNode, in cluster: Cluster) {
+    (self.episodes, self.node, self.cluster) = (episodes, node, cluster)
+    judge = OrdinaryJudge(of: episodes)
+  }
+
+  var isBetweenPasses: Bool { waitingSince != nil }
+
+  /// Ends the present pass; returns whether another follows.
+  func endPass(at time: LocalTime) -> Bool {
+    guard !exchange(&episodes.isOver, with: true) else { return false }
+    cluster.context.testUses?.activities = episodes.episodes.map(\.activity)
+    if judge.hasUnjudgedFailures {
+      cluster.verdicts.leaveUndecided(
+        .testPasses,
+        because:
+          "too many tests failed under faults to tell wrong answers from errors; run fewer tests")
+    }
+    noteWhatIsNotRepeated()
+    guard episodes.options.repeats, isWorthRepeating, cluster.verdicts.failure == nil else {
+      return false
+    }
+    (waitingSince, cluster.heal.isRequested) = (time, true)
+    return true
+  }
+
+  /// Without a fault a second pass shows only whether the suite can run twice, which the run that measures it asks.
+  private var isWorthRepeating: Bool {
+    episodes.options.activity == nil || episodes.episodes.last?.followsFault == true
+  }
+
+  /// Makes the summary say which recovery is not checked.
+  private func noteWhatIsNotRepeated() {
+    let names: [String] = episodes.options.unrepeatable
+    guard !episodes.options.repeats || !names.isEmpty else { return }
+    let subject: String =
+      !episodes.options.repeats
+      ? "the command" : names.count == 1 ? names[0] : "\(names[0]) and \(names.count - 1) more"
+    node.waive(
+      "did not judge \(subject) after the heal, since a second pass fails even without faults")
+  }
+
+  /// A test has no deadline before the heal, so the faults end if one takes as long as the quiet phase.
+  func timerFired(_ timer: NodeTimer) { if timer == .timeout { cluster.heal.isRequested = true } }
+
+  /// Acts after each step; returns true if the program goes on, or is due again.
+  func act(with effects: inout Effects<Frame>) -> Bool {
+    if !episodes.isOver,
+      exchange(&timedEpisodes, with: episodes.episodes.count) != episodes.episodes.count
+    {
+      effects.setTimer(NodeTimer.timeout, after: cluster.options.end - cluster.options.heal)
+    }
+    let wasHeld: Bool = node.pause.isHeld
+    if episodes.keepsHolding(node) || isBetweenPasses && !beginSecondPass(at: effects.now) {
+      effects.setTimer(NodeTimer.operation, after: TestEpisodes.pollInterval)
+      return false
+    }
+    return wasHeld || node.state == .due(at: 0)
+  }
+
+  /// Makes the program due if the servers are ready; a server that has had its time and is not ready is a finding.
+  private func beginSecondPass(at now: LocalTime) -> Bool {
+    guard let since = waitingSince, cluster.heal.isInEffect else { return false }
+    if !cluster.areServersReady || now < cluster.aftermath.end {
+      guard now - max(since, cluster.endOfStops, cluster.aftermath.end) >= cluster.options.patience
+      else {
+        return false
+      }
+      cluster.judgeLateServer(
+        until: "\(DurationText.format(cluster.options.patience)) after the heal (ready_within)")
+    }
+    (waitingSince, node.state) = (nil, .due(at: 0))
+    return true
+  }
+}

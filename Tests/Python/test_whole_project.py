@@ -1,0 +1,189 @@
+"""`orrery test --with compose.yaml --faults production`, on a shop whose image is not built and whose tests are ordinary."""
+import re
+
+import pytest
+
+# A mock of redis-server: ADD and GET of counters, and an ADD with a token counts once.
+STORE = r"""#!/usr/bin/python3 -IS
+import os, select, socket, sys
+if "--version" in sys.argv:
+    sys.exit(print("Mock server v=6.5.4"))
+log = os.open("log", os.O_RDWR | os.O_CREAT | os.O_APPEND)
+adds = {tuple(line.split()) for line in os.read(log, 1 << 20).splitlines()}
+listener, peers = socket.create_server(("", 6379)), []
+while True:
+    for peer in select.select([listener] + peers, [], [])[0]:
+        if peer is listener:
+            peers.append(listener.accept()[0])
+            continue
+        try:
+            verb, key, *token = peer.makefile("rb").readline().rpartition(b"\n")[0].split()
+            if verb == b"ADD":
+                adds.add((key, *token))
+                os.write(log, b"%s %s\n" % (key, *token))
+                os.fsync(log)
+            peer.send(b"%d\n" % sum(add[0] == key for add in adds))
+        except (OSError, ValueError):
+            peers.remove(peer)
+            peer.close()
+"""
+WEB = r"""
+import os, socket, sys
+from itertools import islice
+MISTAKE, link = os.environ["MISTAKE"], None
+assert open(os.environ["PRICES"]).read() == "1"
+def ask(request):
+    global link
+    try:
+        link = link or socket.create_connection((os.environ["STORE"], 6379), timeout=2)
+        link.send(request().encode() + b"\n")
+        return b"%d" % int(link.makefile().readline().rpartition("\n")[0])
+    except (OSError, ValueError):
+        if MISTAKE != "stuck":
+            link = None
+        print("the store is unwell", flush=True)
+def serve(method, key):
+    token = os.urandom(8).hex()
+    request = lambda: f"ADD {key} {os.urandom(8).hex() if MISTAKE == 'retry' else token}"
+    for _ in range(1 if MISTAKE == "swallow" else 2):
+        if count := ask(request if method == "POST" else lambda: f"GET {key}"):
+            return b"200 OK", count
+    return (b"200 OK", b"0") if MISTAKE == "swallow" else (b"503 Unavailable", b"")
+listener = socket.create_server(("", int(sys.argv[1])))
+while True:
+    with listener.accept()[0] as peer:
+        try:
+            (method, key, _), _ = (line.split() for line in islice(peer.makefile(), 2))
+            peer.send(b"HTTP/1.0 %s\r\n\r\n%s\n" % serve(method, key))
+        except (OSError, ValueError):
+            pass
+"""
+SUITE = r"""
+import os, socket, unittest
+def call(method, key):
+    with socket.create_connection(("localhost", 8000)) as link:
+        link.send(f"{method} /{key} HTTP/1.0\r\n\r\n".encode())
+        head, body = link.makefile().read().split("\n\n")
+    assert "200" in head
+    return int(body)
+def count(self):
+    key = os.environ.get("KEY") or os.urandom(8).hex()
+    call("POST", key)
+    self.assertEqual(call("GET", key), 1)
+Shop = type("Shop", (unittest.TestCase,), {f"test_{n:03}": count for n in range(int(os.environ["TESTS"]))})
+"""
+DOCKERFILE = """
+ARG HOME_OF_APP=/srv/shop
+FROM python:3 AS base
+WORKDIR ${HOME_OF_APP}
+ENV PRICES=/etc/shop/prices \\
+    MISTAKE=unset
+COPY config/prices /etc/shop/
+COPY app/ .
+FROM base AS production
+ENTRYPOINT ["tini", "--", "/usr/local/bin/python", "-S"]
+CMD ["web.py", "80"]
+FROM base AS other
+CMD false
+"""
+COMPOSE = """
+services:
+  web:
+    build: {context: ., target: production}
+    ports: ["8000:80"]
+    env_file: web.env
+    environment: {MISTAKE: "${MISTAKE:-none}"}
+  store: {image: "redis:7"}
+  adminer: {image: adminer}
+"""
+COMMAND = "test --with compose.yaml --jobs 1 {} -- python3 -S -m unittest"
+FAULTS = "--faults production --vary none --stalls none"
+
+
+@pytest.fixture
+def shop(lab):
+    (lab.folder / "tools/python3").symlink_to("/usr/bin/python3")
+    files = {"tools/redis-server": STORE, "app/web.py": WEB, "test_shop.py": SUITE, "Dockerfile": DOCKERFILE,
+             "compose.yaml": COMPOSE, "web.env": "STORE=store", "config/prices": "1"}
+    for name, text in files.items():
+        lab.write(name, text)
+    return lab
+
+
+def run(shop, options, code, tests=6, **variables):
+    return shop.orrery(COMMAND.format(options), code, TESTS=str(tests), **variables)
+
+
+def test_a_service_without_an_image_runs_from_the_working_folder(shop):
+    output = run(shop, "--seed 1 --runs 1", 0, tests=2)
+    assert "no image of web is built; running its command from app, with your own runtime" in output
+    assert "2 passed" in output and "no test connected" not in output and "only for people: adminer" in output
+
+
+def test_a_service_that_cannot_start_shows_its_error_and_the_way_round(shop):
+    shop.write("app/web.py", "import flaskk")
+    output = run(shop, "--seed 1 --runs 1", 1)
+    assert "No module named 'flaskk'" in output and "to leave it out" in output
+
+
+def test_a_service_without_a_program_is_left_out_unless_it_is_named(shop):
+    shop.write("Dockerfile", 'FROM scratch AS production\nCMD ["unheard-of"]')
+    output = shop.orrery("test --with compose.yaml --runs 1 -- python3 -Sc pass")
+    assert "not started: web" in output and "there is no program unheard-of here" in output
+    assert "docker compose build web" in shop.orrery("test --with compose.yaml:web -- python3 -Sc pass", 65)
+
+
+@pytest.mark.parametrize("worker, code", [
+    ("", 0), ("  worker: {build: ., command: [python3, -Sc, pass], depends_on: {web: {condition: service_healthy}}}", 1)])
+def test_a_health_check_stops_the_boot_only_if_something_awaits_it(shop, worker, code):
+    check = '    healthcheck: {test: [CMD, python3, -Sc, "exit(1)"], interval: 5s}\n    ports:'
+    shop.write("compose.yaml", COMPOSE.replace("    ports:", check) + worker)
+    output = run(shop, "--seed 1 --runs 1", code, tests=1)
+    assert ("did not pass its health check" if code else "health check, which nothing awaits") in output
+
+
+def test_errors_under_faults_are_listed_and_do_not_fail_the_command(shop):
+    summary = shop.report(run(shop, f"{FAULTS} --seed 1 --runs 4 --json", 0, tests=12))
+    expected = [test for test in summary["tests"] if test["outcome"] == "expected_errors"]
+    assert expected and all(re.search(r", under [a-z-]+ at (web|store)", test["expected_error"]) for test in expected)
+    assert not summary["findings"] and all(test["runs"]["passed"] == 4 for test in summary["tests"])
+
+
+@pytest.mark.slow
+def test_strict_makes_errors_failures(shop):
+    output = run(shop, f"{FAULTS} --strict --seed 1 --runs 1", 1)
+    assert "--strict" in output and "Faults account" not in output and "wrong answer" not in output
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("mistake, label, cause, mechanism", [
+    ("retry", "wrong", "at store", "ADD"),
+    ("swallow", "wrong", "at store", "answers without an error"),
+    ("stuck", "fails", "at store", "never connects to n1 again")])
+def test_a_mistake_is_found_with_its_fault_and_its_story(shop, mistake, label, cause, mechanism):
+    output = run(shop, f"{FAULTS} --seed 1 --runs 4", 1, MISTAKE=mistake)
+    assert re.search(rf"job\) {label} test_", output) and re.search(rf"cause: [a-z-]+ {cause}", output)
+    assert ("after the heal" in output) == (mistake == "stuck")
+    replay = re.search(r"orrery (test --with .*?--faults-in .*? -m unittest)", output)[1]
+    story = shop.orrery(replay, 1, TESTS="6", MISTAKE=mistake)
+    assert mechanism in story and "is needed, and enough" in story
+    others = {"answers without an error", "never connects to n1 again", "carries it out twice"} - {mechanism}
+    assert not any(sentence in story for sentence in others)
+    if mistake == "stuck":
+        assert re.search(r"n2 logs: the store is unwell \(\d+ times", story)
+    record = shop.report(shop.orrery(replay.replace(" -- ", " --json -- "), 1, TESTS="6", MISTAKE=mistake))
+    assert record["story"]["cause"]["is_needed"]
+
+
+@pytest.mark.slow
+def test_late_tests_meet_as_many_faults_as_early_ones(shop):
+    summary = shop.report(run(shop, f"{FAULTS} --seed 1 --runs 4 --json", 0, tests=120))
+    counts = [test.get("faulted_runs", 0) for test in summary["tests"]]
+    early, late = sum(counts[:40]), sum(counts[80:])
+    assert early >= 30 and 2 * early <= 3 * late and 2 * late <= 3 * early
+
+
+@pytest.mark.slow
+def test_a_test_that_cannot_run_twice_is_not_judged_after_the_heal(shop):
+    output = run(shop, f"{FAULTS} --seed 1 --runs 4", 0, tests=1, KEY="fixed")
+    assert "after the heal, since a second pass fails even without faults" in output
