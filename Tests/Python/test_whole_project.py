@@ -167,7 +167,7 @@ def test_a_mistake_is_found_with_its_fault_and_its_story(shop, mistake, label, c
     replay = re.search(r"orrery (test --with .*?--faults-in .*? -m unittest)", output)[1]
     story = shop.orrery(replay, 1, TESTS="6", MISTAKE=mistake)
     assert mechanism in story and "is needed, and enough" in story
-    others = {"answers without an error", "never connects to n1 again", "carries it out twice"} - {mechanism}
+    others = {"answers without an error", "never connects to n1 again", "receives it twice"} - {mechanism}
     assert not any(sentence in story for sentence in others)
     if mistake == "stuck":
         assert re.search(r"n2 logs: the store is unwell \(\d+ times", story)
@@ -186,4 +186,84 @@ def test_late_tests_meet_as_many_faults_as_early_ones(shop):
 @pytest.mark.slow
 def test_a_test_that_cannot_run_twice_is_not_judged_after_the_heal(shop):
     output = run(shop, f"{FAULTS} --seed 1 --runs 4", 0, tests=1, KEY="fixed")
-    assert "after the heal, since a second pass fails even without faults" in output
+    assert "after the heal, since a second pass does not succeed even without faults" in output
+
+
+@pytest.mark.parametrize("test, row", [
+    ("lambda self: self.assertEqual(1, 2)", "1 != 2"),
+    ("lambda self: os.path.exists('warm') or open('warm', 'w') and {}['cold']", "KeyError")])
+def test_a_failure_without_faults_is_neither_excused_nor_a_wrong_answer(shop, test, row):
+    shop.write("test_shop.py", f"{SUITE}Shop.test_last = {test}")
+    output = run(shop, f"{FAULTS} --seed 1 --runs 2", 1)
+    assert row in output and "wrong" not in output and not re.search(r"Faults account.*test_last", output, re.S)
+
+
+def test_a_command_that_names_no_test_and_always_fails_is_not_excused(shop):
+    shop.write("check.py", f"{SUITE}try: call('POST', 'k')\nfinally: raise ValueError('always')")
+    output = shop.orrery(f"test --with compose.yaml {FAULTS} --seed 1 --runs 2 -- python3 -S check.py", 1, TESTS="0")
+    assert "always" in output and "which they account for" not in output
+
+
+@pytest.mark.slow
+def test_tests_that_skip_themselves_after_the_heal_are_no_pass(shop):
+    skip = '    try: call("GET", key)\n    except Exception: self.skipTest("unreachable")\n    call("POST", key)'
+    shop.write("test_shop.py", SUITE.replace('    call("POST", key)', skip) + "Shop.test_unit = lambda self: None")
+    assert "more tests were skipped after the heal" in run(shop, f"{FAULTS} --seed 1 --runs 4", 2, MISTAKE="stuck")
+
+
+ASK = """
+import os, socket, unittest
+def ask(request):
+    with socket.create_connection(("store", 6379), timeout=2) as link:
+        link.send(request.encode() + b"\\n")
+        return int(link.makefile().readline())
+"""
+
+
+@pytest.mark.slow
+def test_data_that_an_interrupted_test_has_left_is_no_finding(shop):
+    shop.write("test_shop.py", ASK + """
+def test(self):
+    rows = lambda: ask(f"GET +{self.id()}") - ask(f"GET -{self.id()}")
+    self.assertEqual(rows(), 0)
+    ask(f"ADD +{self.id()} {os.urandom(4).hex()}")
+    self.assertEqual(rows(), 1)
+    ask(f"ADD -{self.id()} {os.urandom(4).hex()}")
+Shop = type("Shop", (unittest.TestCase,), {f"test_{n}": test for n in range(3)})
+""")
+    assert "perhaps because of data that" in run(shop, f"{FAULTS} --seed 1 --runs 8", 2)
+
+
+@pytest.mark.slow
+def test_the_report_of_the_first_pass_does_not_count_for_the_second(shop):
+    shop.write("check.py", ASK + """
+try: error = sum(ask("GET k") for _ in range(3)) * ""
+except (OSError, ValueError): error = '<error message="ConnectionError: connection reset"/>'
+with open(f"TEST-{os.urandom(4).hex()}.xml", "w") as report:
+    report.write(f'<testsuite name="s" tests="1"><testcase classname="S" name="get">{error}</testcase></testsuite>')
+raise SystemExit(bool(error))
+""")
+    output = shop.orrery(f"test --with compose.yaml {FAULTS} --seed 1 --runs 8 -- python3 -S check.py")
+    assert "Faults account" in output
+
+
+def test_the_scenario_holds_no_value_that_an_inline_dockerfile_refers_to(shop):
+    inline = 'build: {dockerfile_inline: "FROM python:3\\nENV TOKEN=${TOKEN}"}\n    command: [python3, -Sc, "import time; time.sleep(99)"]'
+    shop.write("compose.yaml", f'services:\n  store: {{image: "redis:7"}}\n  web:\n    {inline}')
+    output = shop.orrery("test --with compose.yaml --runs 1 -- python3 -Sc pass", TOKEN="s3cr3t-value")
+    assert "dockerfile_inline, which uses variables" in output
+    scenarios = [path.read_text() for path in (shop.folder / ".orrery").rglob("*.json5")]
+    assert scenarios and not any("s3cr3t-value" in text for text in scenarios)
+
+
+@pytest.mark.parametrize("start, call", [
+    ("CMD ./api", "backend build -tags prod ./cmd/api"), ('CMD ["/out/worker"]', "backend build ./cmd/worker")])
+def test_a_go_service_is_compiled_from_the_build_that_makes_its_program(shop, start, call):
+    shop.write("tools/go", f'#!/bin/sh\nprintf "#!/bin/sh\\nexec /bin/sleep 99" >"$3"; /bin/chmod +x "$3"; verb=$1; shift 3\n'
+                           f'echo "$(/usr/bin/basename "$(pwd)") $verb $*" >{shop.folder}/calls')
+    shop.write("backend/api", "#!/bin/sh\necho stale; exit 1")
+    shop.write("Dockerfile", "FROM golang\nWORKDIR /src\nCOPY backend/ .\n"
+                             f"RUN go build -tags=prod -o api ./cmd/api && go build -o /out/worker ./cmd/worker\n{start}")
+    shop.write("compose.yaml", "services: {web: {build: .}}")
+    shop.orrery("test --with compose.yaml --runs 1 -- python3 -Sc pass")
+    assert (shop.folder / "calls").read_text().strip() == call

@@ -21,7 +21,8 @@ package enum FailureKind: Sendable {
     "i/o timeout", "timed out", "deadline exceeded", "econnrefused", "econnreset", "etimedout",
     "fetch failed", "unexpected error", "terminating connection", "the database system is",
     "panic:",
-    "on an `err` value",
+    "on an `err` value", "timeout of ", "failed: timeout", "connection is closed",
+    "socket closed unexpectedly", "epipe", "invalid connection",
   ]
 
   /// Classifies a runner's message, which begins with the type of the exception if the language has those.

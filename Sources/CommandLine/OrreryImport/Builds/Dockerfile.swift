@@ -14,8 +14,8 @@ struct Dockerfile {
   private(set) var command: [String] = []
   private(set) var environment: [(name: String, text: String)] = []
   private(set) var copies: [Copy] = []
-  /// The packages or files of the last `go build` of any stage.
-  private(set) var goPackages: [String]?
+  /// Each `go build` of this and the earlier stages.
+  private(set) var goBuilds: [GoProgram] = []
   /// Whether this stage itself has set `command`, which an `ENTRYPOINT` then leaves in place.
   private var hasOwnCommand: Bool = false
 
@@ -25,13 +25,14 @@ struct Dockerfile {
     context: String
   ) {
     var (stages, name): ([(name: String, stage: Dockerfile)], String?) = ([], nil)
-    var values: [(name: String, text: String)] = arguments
+    var defaults: [(name: String, text: String)] = []
     for (verb, written) in Self.instructions(in: text) {
       let rest: String =
-        ["CMD", "ENTRYPOINT", "RUN"].contains(verb) ? written : expanding(written, with: values)
+        ["CMD", "ENTRYPOINT", "RUN"].contains(verb)
+        ? written : expanding(written, with: defaults + arguments)
       let words: [String] = Self.list(rest) ?? ShellWord.split(rest) ?? []
       if verb == "ARG" {
-        values = Self.assignments(in: words) + values
+        defaults += Self.assignments(in: words)
       } else if verb != "FROM" {
         follow(verb, rest, words, in: context, after: stages)
       } else if name != nil, name == target?.lowercased() {
@@ -49,11 +50,11 @@ struct Dockerfile {
 
   private mutating func begin(from image: String, after stages: [(name: String, stage: Dockerfile)])
   {
-    let (parent, packages): (Dockerfile?, [String]?) = (
-      stages.last { $0.name == image.lowercased() }?.stage, goPackages
+    let (parent, builds): (Dockerfile?, [GoProgram]) = (
+      stages.last { $0.name == image.lowercased() }?.stage, goBuilds
     )
     self = parent ?? Dockerfile()
-    (base, goPackages, hasOwnCommand) = (parent?.base ?? image, packages, false)
+    (base, goBuilds, hasOwnCommand) = (parent?.base ?? image, builds, false)
   }
 
   private mutating func follow(
@@ -69,7 +70,7 @@ struct Dockerfile {
       environment.append((words[0], words.dropFirst().joined(separator: " ")))
     case "ENV": environment += Self.assignments(in: words)
     case "COPY", "ADD": copy(words, from: context, after: stages)
-    case "RUN": goPackages = Self.packages(ofGoBuildIn: words) ?? goPackages
+    case "RUN": goBuilds += GoProgram.all(in: words, from: copies.source(of: workdir) ?? context)
     default: break
     }
   }
@@ -107,7 +108,7 @@ struct Dockerfile {
     UserPath.normalized(written.hasPrefix("/") ? written : "\(workdir)/\(written)")
   }
 
-  /// Replaces `$NAME`, `${NAME}` and `${NAME:-default}`; the first value of a name in `arguments` is its default.
+  /// Replaces `$NAME`, `${NAME}` and `${NAME:-default}`; the last value of a name counts.
   private func expanding(_ text: String, with arguments: [(name: String, text: String)]) -> String {
     text.replacing(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/) { match in
       (arguments + environment).last { $0.name == match.1 ?? match.2 ?? "" }?.text
@@ -144,15 +145,6 @@ struct Dockerfile {
 
   private static func assignments(in words: [String]) -> [(name: String, text: String)] {
     words.compactMap { word in word.before("=").map { ($0, String(word.dropFirst($0.count + 1))) } }
-  }
-
-  private static func packages(ofGoBuildIn words: [String]) -> [String]? {
-    guard let start = words.firstRange(of: ["go", "build"])?.upperBound else { return nil }
-    let own: ArraySlice<String> = words[start...].prefix { !["&&", "||", ";"].contains($0) }
-    let valued: [String] = [
-      "-o", "-ldflags", "-gcflags", "-tags", "-mod", "-installsuffix", "-buildmode",
-    ]
-    return zip([""] + own, own).filter { !valued.contains($0) && !$1.hasPrefix("-") }.map(\.1)
   }
 }
 

@@ -23,8 +23,7 @@ extension ServicesImport {
     }.map(\.role)
     do throws(UnbuiltService.Obstacle) {
       let keys: JSON5Value = try unbuilt.keys(after: needed) {
-        (packages, folder) throws(UnbuiltService.Obstacle) in
-        try Self.compile(packages, in: folder, as: service.role)
+        (build) throws(UnbuiltService.Obstacle) in try Self.compile(build, as: service.role)
       }
       add(role: service.role, count: .integer(service.replicas), keys: keys)
     } catch {
@@ -38,15 +37,22 @@ extension ServicesImport {
       "no image of \(service.name) is built; running its command from \(folder == "." ? "the working folder" : folder), "
         + "with your own runtime: \(unbuilt.written.joined(separator: " ").replacing("$$", with: "$"))"
     )
+    let lost: [String] =
+      service.omissions + (service.keys[["volumes"]]?.scalars ?? [])
+      + (builder.hasInterpolatedDockerfile ? ["dockerfile_inline, which uses variables"] : [])
+    if !lost.isEmpty {
+      caller.note("not carried over of \(service.name): \(lost.joined(separator: "; "))")
+    }
     return nil
   }
 
-  private static func compile(_ packages: [String], in folder: String, as name: String)
+  private static func compile(_ build: GoProgram, as name: String)
     throws(UnbuiltService.Obstacle) -> String
   {
     let path: String = MachinePath.absolute("\(programFolder)/\(name)")
     do throws(ImageError) {
-      _ = try MachineTool.output(of: ["env", "-C", folder, "go", "build", "-o", path] + packages)
+      _ = try MachineTool.output(
+        of: ["/usr/bin/env", "-C", build.folder, "go", "build", "-o", path] + build.arguments)
     } catch {
       throw UnbuiltService.Obstacle(words: "go build failed: \(error)")
     }

@@ -78,24 +78,38 @@ struct UnbuiltService {
     return Array(words.dropFirst().drop { $0.hasPrefix("-") })
   }
 
-  /// The keys of its role; `compile` builds packages of Go in a folder, and returns the path of the program.
+  /// The command, and the build that makes its program; an executable that lies in the project may be stale.
+  private var start: (words: [String], build: GoProgram?) {
+    let builds: [GoProgram] = dockerfile?.goBuilds ?? []
+    let isPlainShell: Bool =
+      written.count == 3 && written[1] == "-c" && !written[2].contains(where: "$&|;<>`*".contains)
+    let words: [String] = (isPlainShell ? ShellWord.split(written[2]) : nil) ?? written
+    guard let first = words.first else { return (written, nil) }
+    // A single build may have been renamed on its way into the image.
+    let build: GoProgram? =
+      builds.last { $0.name == first.fileName }
+      ?? (builds.count == 1 && program(first) == nil ? builds.first : nil)
+    return (build == nil ? written : words, build)
+  }
+
+  /// The keys of its role; `compile` returns the path of the program that it has built.
   func keys(
     after roles: [String],
-    compilingBy compile: (_ packages: [String], _ folder: String) throws(Obstacle) -> String
+    compilingBy compile: (GoProgram) throws(Obstacle) -> String
   ) throws(Obstacle) -> JSON5Value {
-    guard let first = written.first else {
+    let (words, build): ([String], GoProgram?) = start
+    guard let first = words.first else {
       throw Obstacle(
         words: dockerfile == nil
-          ? "it has no command and no Dockerfile" : "it has no command of its own")
+          ? "it has no command, and no Dockerfile that Orrery can read"
+          : "it has no command of its own")
     }
     var head: [String]? = program(first)
-    if head == nil, let packages = dockerfile?.goPackages {
-      head = [try compile(packages, context)]
-    }
+    if let build { head = [try compile(build)] }
     guard let head else { throw Obstacle(words: "there is no program \(first) here") }
     let here: String = FileManager.default.currentDirectoryPath
     let own: [(key: String, value: JSON5Value)] = [
-      ("command", command(head + written.dropFirst().map(translating))),
+      ("command", command(head + words.dropFirst().map(translating))),
       (
         "workspace",
         .text(
@@ -193,13 +207,14 @@ extension ComposeService {
     let name: String = build[["dockerfile"]]?.scalar ?? "Dockerfile"
     let data: Data? = FileManager.default.contents(
       atPath: name.hasPrefix("/") ? name : "\(buildContext)/\(name)")
-    guard
+    // The scenario must hold no value of the user's variables. So a text that refers to any is not read, and such
+    // arguments keep their defaults.
+    guard !hasInterpolatedDockerfile,
       let text = build[["dockerfile_inline"]]?.scalar
         ?? data.map({ TextEncoding.text(of: Array($0)) })
     else {
       return nil
     }
-    // The scenario must hold no value of the user's variables, so arguments that refer to any keep their defaults.
     let arguments: [(name: String, text: String)] = (written[["build", "args"]]?.children ?? [])
       .compactMap { step, value in
         guard let text = value.scalar, !text.contains("$") else { return nil }
@@ -208,6 +223,11 @@ extension ComposeService {
       }
     return Dockerfile(
       text, stage: build[["target"]]?.scalar, arguments: arguments, context: buildContext)
+  }
+
+  /// Whether Compose puts the value of a variable into the service's `dockerfile_inline`.
+  var hasInterpolatedDockerfile: Bool {
+    written[["build", "dockerfile_inline"]]?.scalar?.replacing("$$", with: "").contains("$") == true
   }
 
   fileprivate var namesInEnvironmentFiles: [String] {

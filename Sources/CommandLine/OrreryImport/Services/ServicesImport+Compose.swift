@@ -34,7 +34,10 @@ extension ServicesImport {
         if service.hasImage { containers.append(service) }
         continue
       }
-      guard let obstacle = add(unbuilt: service, builtBy: builder, among: kept) else { continue }
+      guard let obstacle = add(unbuilt: service, builtBy: builder, among: kept) else {
+        containers.append(service)
+        continue
+      }
       let words: String = "no image of it is built, and \(obstacle.words)"
       guard !chosen.contains(service.name) else {
         throw caller.failure(

@@ -54,7 +54,7 @@ struct ApplicationConduct: Mechanism {
     else { return nil }
     return link(
       "\(NodeID(failed.sender)) does not learn that its write has taken effect, and sends it again, so "
-        + "\(NodeID(failed.recipient)) carries it out twice",
+        + "\(NodeID(failed.recipient)) receives it twice",
       events: (first === failed ? [] : [step(first)]) + [step(exchange), step(second)])
   }
 
@@ -88,7 +88,11 @@ struct ApplicationConduct: Mechanism {
       $0.key.client == node && $0.key.server == server && exchange.moment < $0.history.opened
         && $0.history.opened <= story.end
     }
-    guard since + Self.leastSilence < story.end.instant, !isReconnected,
+    let hasFailedCaller: Bool = run.capture.messages.contains {
+      $0.isRequest && $0.recipient == node && since < $0.sent.instant && $0.sent <= story.end
+        && $0.reply?.isError == true
+    }
+    guard hasFailedCaller || since + Self.leastSilence < story.end.instant, !isReconnected,
       exchange.flow.history.end != nil,
       !requests(beside: exchange).contains(where: {
         exchange.moment < $0.sent && $0.received != nil

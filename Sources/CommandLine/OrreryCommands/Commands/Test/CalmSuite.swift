@@ -17,26 +17,39 @@ struct CalmSuite {
 
   /// Makes the run of a scenario without faults; its seed should stall no thread.
   init(of scenario: TestScenario, seed: UInt64, in context: CommandContext) throws(CommandFailure) {
-    var twice: TestScenario = scenario
-    twice.judgeAsOrdinary(by: .object(of: []))
-    let (file, log): (ScenarioFile, TestUseLog) = (
-      try context.product.scenario(twice.write()), TestUseLog()
-    )
+    let log: TestUseLog = TestUseLog()
+    let outcome: Outcome = try Self.run(scenario, repeats: true, seed: seed, log: log, in: context)
+    length = outcome.virtualTime / 2
+    var isStrict: Bool = context.arguments.isGiven(.strict)
+    // A failure that names no test cannot be told from the errors of faults, unless only a second pass has it.
+    if !isStrict, outcome.findings.contains(where: { $0.subject?.test == nil }) {
+      isStrict =
+        try !Self.run(scenario, repeats: false, seed: seed, log: TestUseLog(), in: context)
+        .findings.isEmpty
+    }
+    section = .object(
+      of: Self.aiming(by: log.activities) + Self.exceptions(after: outcome)
+        + (log.skipped.map { [("skipped", .integer($0))] } ?? [])
+        + (isStrict ? [("strict", .flag(true))] : []))
+  }
+
+  private static func run(
+    _ scenario: TestScenario, repeats: Bool, seed: UInt64, log: TestUseLog,
+    in context: CommandContext
+  ) throws(CommandFailure) -> Outcome {
+    var calm: TestScenario = scenario
+    calm.judgeAsOrdinary(by: .object(of: repeats ? [] : [("repeat", .flag(false))]))
+    let file: ScenarioFile = try context.product.scenario(calm.write())
     guard !file.scenario.cluster.servers.isEmpty else {
       throw CommandFailure(
         "\(Program.name) test: --faults needs servers to hit\n  add some, as in --with redis\n",
         code: .usage)
     }
     Interrupt.install()
-    let outcome: Outcome = try ServerRerun(
+    return try ServerRerun(
       of: seed, in: file.running { $0.testUses = log }, for: context,
       label: "running the tests without faults"
     ).record.outcome
-    length = outcome.virtualTime / 2
-    let isStrict: Bool = context.arguments.isGiven(.strict)
-    section = .object(
-      of: Self.aiming(by: log.activities) + Self.repetition(after: outcome)
-        + (isStrict ? [("strict", .flag(true))] : []))
   }
 
   /// The activity is rounded up to a power of two, so that a small edit seldom moves the faults.
@@ -51,15 +64,19 @@ struct CalmSuite {
     ]
   }
 
-  /// Excludes from the pass after the heal what fails in a second pass without any fault.
-  private static func repetition(after outcome: Outcome)
-    -> [(key: String, value: JSON5Value)]
-  {
-    let subjects: [FindingSubject] = outcome.findings.compactMap(\.subject)
-    let names: [String] = subjects.compactMap(\.test).filter { $0.verdict == .afterHeal }.map(
-      \.logName.name)
-    let areAllNamed: Bool = subjects.allSatisfy { $0.test != nil && $0.test?.furtherTests == nil }
-    guard areAllNamed, outcome.verdict != .unknown else { return [("repeat", .flag(false))] }
-    return names.isEmpty ? [] : [("unrepeatable", .list(names.map(JSON5Value.text)))]
+  /// Names the tests that fail without any fault, in the first pass or only in the second.
+  private static func exceptions(after outcome: Outcome) -> [(key: String, value: JSON5Value)] {
+    let subjects: [FindingSubject?] = outcome.findings.map(\.subject)
+    let lists: [(key: String, value: JSON5Value)] = [
+      ("failing", nil), ("unrepeatable", .afterHeal),
+    ]
+    .map { (key: String, verdict: FailedTest.Verdict?) in
+      let tests: [FailedTest] = subjects.compactMap { $0?.test }.filter { $0.verdict == verdict }
+      return (key, .list(tests.map { .text($0.logName.name) }))
+    }
+    let isKnown: Bool =
+      subjects.allSatisfy { $0?.test != nil && $0?.test?.furtherTests == nil }
+      && outcome.verdict != .unknown
+    return lists.filter { !$0.value.children.isEmpty } + (isKnown ? [] : [("repeat", .flag(false))])
   }
 }

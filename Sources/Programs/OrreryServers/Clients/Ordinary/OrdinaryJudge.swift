@@ -9,23 +9,36 @@ struct OrdinaryJudge {
   private static let expectedStatuses: [Substring] = [
     "200", "201", "202", "204", "302", "303", "307", "400", "401", "403", "404", "409", "422",
   ]
+  /// Parts of the errors that a test gets if it finds the data of an earlier one.
+  private static let leftoverWords: [String] = [
+    "KeyError", "IndexError", "IntegrityError", "Duplicate", "duplicate key", "UniqueViolation",
+  ]
+  private static let tooManyFailures: String =
+    "too many tests failed under faults to tell wrong answers from errors; run fewer tests"
+  private static let errorStatuses: [String] = ["500", "502", "503", "504"]
 
   private let suite: TestEpisodes
   /// The failures of the first pass that faults account for, each with the words that the summary shows.
   private var excused: [(test: FailedTest, words: String)] = []
   /// The tests whose failures in the first pass are findings.
   private var failed: [TestName] = []
-  /// Whether there were more failures under faults than a run tells apart.
-  private(set) var hasUnjudgedFailures: Bool = false
+  /// The first test that an error has interrupted, which may have left its data behind.
+  private var interruptedTest: String?
+  /// Why the tests of the run cannot be said to pass, if none is a finding.
+  private(set) var doubt: String?
+  /// How many tests the runner itself has skipped in the last pass.
+  private(set) var skipped: Int = 0
 
   init(of suite: TestEpisodes) { self.suite = suite }
 
   /// Leaves only the findings in the outcome of a pass; `hasHung` says that the runner had to be killed.
   mutating func judge(_ outcome: inout SuiteOutcome, hasHung: Bool) {
+    skipped = outcome.count?.skipped ?? 0
     guard !suite.isOver else { return judge(afterHeal: &outcome) }
     suite.endTest()
     let all: [FailedTest] = outcome.failures.map(\.test)
     let interrupted: [Int] = all.filter(isError).compactMap(episode)
+    interruptedTest = all.first(where: isError)?.fullName
     let isExpected = { [self] (test: FailedTest) -> Bool in
       let index: Int = episode(of: test) ?? suite.episodes.count - 1
       // A test that an error has interrupted may leave its data to the next one.
@@ -34,12 +47,13 @@ struct OrdinaryJudge {
           || interrupted.contains(index - 1))
     }
     outcome.reconsider { test in
+      guard !suite.options.failing.contains(test.logName.name) else { return test }
       let own: TestEpisodes.Episode = suite.episodes[episode(of: test) ?? suite.episodes.count - 1]
       let subtests: [FailedTest] = all.filter {
         test.hasFailedSubtest && $0.name.hasPrefix(test.name + "/")
       }
       if !suite.options.isStrict, test.furtherTests != nil, own.followsFault {
-        hasUnjudgedFailures = true
+        doubt = Self.tooManyFailures
         return nil
       }
       if !suite.options.isStrict,
@@ -53,15 +67,24 @@ struct OrdinaryJudge {
       if own.followsFault, !isExpected(test), test.status != .unfinished {
         test.verdict = .wrongAnswer
       }
-      failed.append(test.logName)
       return test
     }
+    failed = outcome.failures.map(\.test.logName)
   }
 
-  private func judge(afterHeal outcome: inout SuiteOutcome) {
+  private mutating func judge(afterHeal outcome: inout SuiteOutcome) {
+    if let usual = suite.options.skipped, skipped > usual {
+      doubt = "more tests were skipped after the heal than without faults: \(skipped), not \(usual)"
+    }
     outcome.reconsider { test in
       guard !failed.contains(test.logName), !suite.options.unrepeatable.contains(test.logName.name)
-      else {
+      else { return nil }
+      let mayBeLeftover: Bool =
+        !isToldOfError(test) || Self.leftoverWords.contains(where: (test.message ?? "").has)
+      if let interruptedTest, !suite.hasServerErrorAfterHeal, mayBeLeftover {
+        doubt =
+          doubt ?? "\(test.fullName) failed after the heal, perhaps because of data that "
+          + "\(interruptedTest) left when a fault interrupted it"
         return nil
       }
       var test: FailedTest = test
@@ -96,14 +119,20 @@ struct OrdinaryJudge {
 
   /// Whether a test has been told of a failure, as opposed to being given a wrong answer.
   private func isError(_ test: FailedTest) -> Bool {
-    if test.fixturePhase != nil || test.status == .unfinished { return true }
+    // A runner that announces no tests has a single episode.
+    let hasServerError: Bool =
+      episode(of: test).map { suite.episodes[$0].hasServerError } ?? !suite.serverErrors.isEmpty
+    return hasServerError || test.fixturePhase != nil || isToldOfError(test)
+  }
+
+  /// Whether the runner's own report of a failure shows an error.
+  private func isToldOfError(_ test: FailedTest) -> Bool {
     let message: String = test.message ?? ""
     let numbers: [Substring] = message.split { !$0.isNumber }
-    // Tests that run in parallel see each other's replies, and a runner that announces none has a single episode.
-    let isToldStatus: Bool =
-      episode(of: test).map { suite.episodes[$0].hasServerError } ?? !suite.serverErrors.isEmpty
-      || numbers.contains { suite.serverErrors.contains(String($0)) }
+    // Tests that run in parallel see each other's replies.
+    let statuses: [String] = suite.hasSeenStatus ? suite.serverErrors : Self.errorStatuses
+    return test.status == .unfinished || FailureKind(of: message) == .error
+      || numbers.contains { statuses.contains(String($0)) }
         && numbers.contains(where: Self.expectedStatuses.contains)
-    return isToldStatus || FailureKind(of: message) == .error
   }
 }

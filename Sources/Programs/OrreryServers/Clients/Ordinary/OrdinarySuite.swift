@@ -24,14 +24,12 @@ final class OrdinarySuite {
 
   /// Ends the present pass; returns whether another follows.
   func endPass(at time: LocalTime) -> Bool {
-    guard !exchange(&episodes.isOver, with: true) else { return false }
-    cluster.context.testUses?.activities = episodes.episodes.map(\.activity)
-    if judge.hasUnjudgedFailures {
-      cluster.verdicts.leaveUndecided(
-        .testPasses,
-        because:
-          "too many tests failed under faults to tell wrong answers from errors; run fewer tests")
+    if let doubt = judge.doubt { cluster.verdicts.leaveUndecided(.testPasses, because: doubt) }
+    guard !exchange(&episodes.isOver, with: true) else {
+      cluster.context.testUses?.skipped = judge.skipped
+      return false
     }
+    cluster.context.testUses?.activities = episodes.episodes.map(\.activity)
     noteWhatIsNotRepeated()
     guard episodes.options.repeats, isWorthRepeating, cluster.verdicts.failure == nil else {
       return false
@@ -53,7 +51,8 @@ final class OrdinarySuite {
       !episodes.options.repeats
       ? "the command" : names.count == 1 ? names[0] : "\(names[0]) and \(names.count - 1) more"
     node.waive(
-      "did not judge \(subject) after the heal, since a second pass fails even without faults")
+      "did not judge \(subject) after the heal, since a second pass does not succeed even without faults"
+    )
   }
 
   /// A test has no deadline before the heal, so the faults end if one takes as long as the quiet phase.

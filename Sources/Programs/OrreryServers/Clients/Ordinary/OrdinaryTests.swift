@@ -13,6 +13,10 @@ struct OrdinaryTests: Sendable {
   private(set) var repeats: Bool = true
   /// The tests that fail in a second pass even without faults, by their names in the log.
   private(set) var unrepeatable: [String] = []
+  /// The tests that fail in the first pass even without faults, so that no fault accounts for their failures.
+  private(set) var failing: [String] = []
+  /// How many tests the second pass skips without faults; nil if that is not known.
+  private(set) var skipped: Int?
   /// Whether an error under a fault is a finding all the same.
   private(set) var isStrict: Bool = false
 
@@ -21,6 +25,8 @@ struct OrdinaryTests: Sendable {
     activity = (try section.optional("activity")?.integer(in: 1...1 << 40) as Int?).map(UInt64.init)
     repeats = try section.optional("repeat")?.boolean() ?? repeats
     unrepeatable = try section.optional("unrepeatable")?.words() ?? []
+    failing = try section.optional("failing")?.words() ?? []
+    skipped = try section.optional("skipped")?.integer(in: 0...1 << 30)
     isStrict = try section.optional("strict")?.boolean() ?? isStrict
   }
 }

@@ -47,6 +47,10 @@ final class TestEpisodes {
   private(set) var episodes: [Episode] = [Episode(name: "", followsFault: false)]
   /// The HTTP statuses of 500 or more that the test program has been sent.
   private(set) var serverErrors: [String] = []
+  /// Whether it has been sent any HTTP status; if not, the application may run inside the test program.
+  private(set) var hasSeenStatus: Bool = false
+  /// Whether it has been sent a status of 500 or more in the second pass.
+  private(set) var hasServerErrorAfterHeal: Bool = false
   /// Whether a nemesis takes the injection points.
   var isWatched: Bool = false
   /// Whether the first pass of the suite is over.
@@ -128,7 +132,7 @@ final class TestEpisodes {
 
   /// Looks at what the test program is sent.
   func observe(_ segments: [Segment]) {
-    for segment in segments where !isOver && !segment.payload.isEmpty {
+    for segment in segments where !segment.payload.isEmpty {
       let port: UInt16 = segment.destination.port
       // A status line may be split between segments.
       let head: [UInt8] =
@@ -140,7 +144,9 @@ final class TestEpisodes {
       }
       let status: String = String(
         decoding: head.prefix(Self.statusEnd).suffix("500".count), as: UTF8.self)
+      hasSeenStatus = true
       guard status.hasPrefix("5") else { continue }
+      hasServerErrorAfterHeal = isOver
       episodes[last].hasServerError = true
       if !serverErrors.contains(status) { serverErrors.append(status) }
     }

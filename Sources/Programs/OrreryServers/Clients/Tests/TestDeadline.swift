@@ -30,6 +30,8 @@ final class TestDeadline {
   private let node: HostedNode
   private let cluster: Cluster
   private var stage: Stage = .distant
+  /// The JUnit reports of an earlier pass of the suite.
+  private var oldReports: [[UInt8]] = []
   /// Nil unless the test is in a deadlock; empty if that has no cycle of known owners.
   private var cycle: [ThreadPlace]?
   /// The number of the last steered heal that it has heard of, and when that was by its node's clock.
@@ -124,10 +126,13 @@ final class TestDeadline {
 
   /// What the test's log and JUnit reports say about each of its tests, if it ends here.
   var outcome: SuiteOutcome {
-    let reports: [JUnitReader] = node.host.writtenXML
+    let reports: [JUnitReader] = node.host.writtenXML.filter { !oldReports.contains($0) }
       .map { JUnitReader($0, hiding: options.plan.secrets) }.filter(\.isReport)
     return SuiteOutcome(of: output.log.results, reports: reports, excuses: MissingDocker.signs)
   }
+
+  /// Keeps the reports that have been written so far out of later outcomes.
+  func setReportsAside() { oldReports = node.host.writtenXML }
 
   /// Goes to the next stage when its timer fires; returns the outcome once it has killed and judged the test.
   func advance(with effects: inout Effects<Frame>) -> SuiteOutcome? {

@@ -39,9 +39,13 @@ final class TestProgram: TestClient {
     suite?.judge.judge(&outcome, hasHung: false)
     group.record(outcome, isRepeated: suite?.episodes.isOver == true)
     // A failure that is no finding still gives the runner its exit code.
-    let isExplained: Bool =
-      outcome.failures.count < failureCount
-      || outcome.count == nil && suite?.judge.excuses(lastError: deadline.output.lastError) == true
+    var isExplained: Bool = outcome.failures.count < failureCount
+    if !exit.isSuccess, outcome.count == nil, let error = deadline.output.lastError,
+      suite?.judge.excuses(lastError: error) == true
+    {
+      isExplained = true
+      node.waive("failed under faults with the error \(error), which they account for")
+    }
     let hasSanitizerReport: Bool = !node.sanitizers.symptoms.isEmpty
     if !hasSanitizerReport, let doubt = SuiteDoubt(node: node, outcome: outcome, exit: exit).reason
     {
@@ -52,7 +56,7 @@ final class TestProgram: TestClient {
       fail(at: exit, with: outcome)
     }
     if let suite { isDone = !suite.endPass(at: cluster.localTime(exit.time)) }
-    if isDone { judgeHistory() }
+    if isDone { judgeHistory() } else { deadline.setReportsAside() }
   }
 
   /// Also after a failed test, so that a known failure hides no anomaly.

@@ -22,6 +22,8 @@ package final class TestUseLog: @unchecked Sendable {
   package var uses: [TestUse] = []
   /// For ordinary tests, the activity of the cluster before the first announced test, and then during each.
   package var activities: [UInt64] = []
+  /// For ordinary tests, how many the runner has skipped in the second pass; nil without one.
+  package var skipped: Int?
 
   package init() {}
 }
