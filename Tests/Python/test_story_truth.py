@@ -1,0 +1,709 @@
+"""A story states nothing false: each sentence that concludes has a run in which it is true, and near misses.
+
+`RUNS` has the failing runs, and `CLAIMS` names for each sentence the run that must have it and those that must not.
+"""
+import functools
+import html
+import json
+import re
+import textwrap
+from pathlib import Path
+
+import pytest
+import test_applications
+import test_mechanisms
+from conftest import Lab
+from test_mechanisms import JUTE, PYTHON, SET, STORE, WORKER, ZOOKEEPER, durable, fault
+from test_process_faults import DRIVER, HEAD
+from test_resources import RECONNECTS, SERVER
+
+pytestmark = pytest.mark.slow
+ROOT = Path(__file__).parents[2]
+STORIES = ROOT / "Sources/Programs/OrreryServerStories"
+
+# The client of test_mechanisms, but an end of file is an error, and a reply that begins with ERR is an error of Redis.
+ASK = r"""
+import os, socket, time
+def connect(host=None):
+    global peer
+    peer = socket.create_connection((host or HOST, 7000), 0.3)
+def ask(*words):
+    peer.sendall((f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode())
+    if not (line := peer.recv(9999)):
+        raise ConnectionError
+    return line[1:].decode().strip()
+def fails(call, *words):
+    try:
+        call(*words)
+    except OSError:
+        return True
+def hang():
+    os.read(os.pipe()[0], 1)
+HOST = "store"
+"""
+STORE = STORE.replace('b"+%s\\r\\n" % answer(*words)', '(b"+%s\\r\\n" % answer(*words)).replace(b"+ERR", b"-ERR")')
+IDLE = "import time\ntime.sleep(5)"
+RESET, DROP = fault("connection-reset", "store"), fault("connection-drop", "store")
+PAUSE, CRASH = fault("pause", "store"), fault("crash", "store")
+POWER_LOSS = fault("power-loss", "store")
+PATH = {"PATH": "/usr/bin:/bin"}
+RUNS = {}
+
+
+def lost_reply(request, node="store", at="2s"):
+    return fault("lost-reply", node, at, request=request)
+
+
+def define(name, programs, client, *script, roles=(), options=(), keys=(), chaos=4, **clients):
+    """Adds a failing run. `roles` has counts other than 1, and `keys` further keys of some roles."""
+    entries = {role: {"command": [*PYTHON, f"{role}.py"], "after": list(programs)[:place],
+                      **({"ready": {"port": 7000}} if '("", 7000)' in source else {}), **dict(keys).get(role, {})}
+               for place, (role, source) in enumerate(programs.items())}
+    entries.update({role: own for role, own in dict(keys).items() if role not in programs})
+    scenario = {
+        "orrery": 1, "name": "s", "faults": {"script": script}, "phases": {"chaos": f"{chaos}s", "quiet": "1s"},
+        "check": {"duplicates": "fail"} if clients.get("workload") == "jobs" else {},
+        "system": {"protocol": "programs", "roles": {**dict.fromkeys(entries, 1), **dict(roles)},
+                   "options": {"programs": entries, "ready_within": "5s", **dict(options)}},
+        "clients": {**({} if "http" in clients else {"command": [*PYTHON, "client.py"]}), "count": 1, **clients}}
+    assert name not in RUNS
+    RUNS[name] = {"s.json5": json.dumps(scenario), "client.py": client,
+                  **{f"{role}.py": source for role, source in programs.items()}}
+
+
+def changed(source, old, new):
+    assert old in source
+    return source.replace(old, new)
+
+
+def storing(code, store=STORE):
+    """The store, with other code for RPUSH."""
+    return changed(store, "items.append(value)", code)
+
+
+def unit_test(body, head=ASK):
+    lines = "".join(f"        {line}\n" for line in body.splitlines())
+    return f"{head}import unittest\nclass Suite(unittest.TestCase):\n    def test_it(self):\n{lines}unittest.main()\n"
+
+
+# A client, an application and a store. The test wants a plain OK, so it fails whatever the application does.
+
+def application(name, recovery, *script, store=STORE, **more):
+    app = ASK + "connect('n1'), ask('GET', 'mode')\n" + storing(f"""if fails(ask, "RPUSH", "charges", value.decode()):
+            {recovery}""")
+    test = unit_test('connect("app"), peer.settimeout(9), time.sleep(2.5)\nreply = ask("RPUSH", "orders", "41")\n'
+                     'time.sleep(1)\nassert reply == "OK"')
+    define(name, {"store": store, "app": app}, test, *script, **more)
+
+
+AGAIN = 'return connect() or ask("RPUSH", "charges", value.decode()) and b"LATE"'
+application("app repeats a write", AGAIN, lost_reply("RPUSH"))
+application("app repeats a write that never arrived", AGAIN, DROP)
+application("app repeats a write that was refused", AGAIN, lost_reply("RPUSH"),
+            store=storing('return b"OK" if holder else holder.append(1) or b"ERR busy"'))
+application("app repeats a write that a crash cut short", "time.sleep(2); " + AGAIN,
+            fault("crash", "store", "2600ms", "100ms"), store=storing("time.sleep(0.2), items.append(value)"))
+application("app swallows the error", 'return b"DONE"', RESET)
+application("app reports the error", 'return b"ERR store"', RESET)
+application("app reconnects, and reports the error", 'return connect() or b"ERR store"', RESET)
+application("app repeats a write at another replica", changed(AGAIN, "connect()", "connect('n2')"),
+            fault("connection-reset", "n1"), roles={"store": 2})
+
+
+def shop(name, code):
+    test = ASK + """
+connect("shop"), time.sleep(2.5)
+if fails(ask, "RPUSH", "orders", "41"):
+    connect("shop"), ask("RPUSH", "orders", "41"), exit(1)
+"""
+    define(name, {"store": STORE, "shop": ASK + "connect()\n" + storing(code)}, test, lost_reply("orders", "shop"))
+
+
+shop("shop charges for each try", 'ask("RPUSH", "charges", value.decode())')
+shop("shop charges once", 'value in items or ask("RPUSH", "charges", value.decode()), items.append(value)')
+
+
+def moved_name(name, source):
+    http = {"port": 8000, "add": {"method": "PUT", "path": "/${element}"}, "read": {"path": "/", "value": "$"}}
+    define(name, {"store": test_applications.STORE, "app": changed(source, "sys.argv[1]", "''")}, "",
+           {"at": "2s", "do": "name-move", "node": "n2"}, roles={"store": 2}, keys={"app": {"ready": {"port": 8000}}},
+           options={"hostnames": {"primary": {"nodes": "store", "ttl": "100ms",
+                                              "demote": ["/usr/bin/touch", "demoted"]}}},
+           workload="set", rate=2, servers="app", http=http)
+
+
+moved_name("app ignores a moved name", test_applications.APPLICATION)
+moved_name("app follows a moved name, but stays broken", changed(changed(
+    test_applications.APPLICATION, "def serve(link):", "def serve(link):\n    global store"), '    if (method, s', """\
+    if status == 500 or os.path.exists("broken"):
+        status, store = 500, socket.create_connection(("primary", 7000)).makefile("rwb", 0)
+        open("broken", "w")
+    if (method, s""").replace("import json", "import json, os"))
+
+
+# A client whose request fails, and that then hangs.
+
+def stuck(name, then, *script, store=STORE, first='ask("GET", "mode")', **more):
+    client = ASK + f'connect()\n{first}\ntime.sleep(2.5)\nif fails(ask, "GET", "mode"):\n    {then}\n    hang()\n'
+    define(name, {"store": store}, client, *script or [RESET], **more)
+
+
+SUBSCRIBE = 'ask("SUBSCRIBE", "news")'
+TRIES = "for _ in range(4): time.sleep(0.1), fails(connect)"
+DEAF = changed(STORE, "    except OSError:\n        pass", "    except OSError:\n        listener.shutdown(0)")
+DEAF = changed(DEAF, "while True:\n    threading", "while True:\n  try:\n    threading") + "  except OSError:\n    "
+stuck("client gives up", "pass")
+stuck("client gives up on a slow store", "pass", PAUSE)
+stuck("client gives up on a dropped connection", "pass", DROP)
+stuck("client reconnects", 'connect(), ask("GET", "mode")', first=SUBSCRIBE)
+stuck("client subscribes again", f"connect(), {SUBSCRIBE}", first=SUBSCRIBE)
+stuck("store stops listening", TRIES, store=DEAF + "time.sleep(999)")
+stuck("store listens again", TRIES,
+      store=DEAF + 'time.sleep(1.5), listener.close(); listener = socket.create_server(("", 7000))')
+define("a fault refuses connections", {"store": STORE}, ASK + """connect(), ask("GET", "mode"), time.sleep(2.2)
+if all([time.sleep(0.1) or fails(connect) for _ in range(4)]): hang()
+""", fault("connection-limit", "store", error="refused"))
+stuck("store is down for a while", TRIES, CRASH)
+stuck("store is down for good", TRIES, {"at": "2s", "do": "death", "node": "store"})
+stuck("connections are accepted, but not answered", TRIES + ', fails(ask, "RPUSH", "jobs", "1")',
+      store=storing("time.sleep(999)"))
+define("client cannot connect", {"store": STORE}, ASK + "time.sleep(2.5)\nfails(connect) and hang()", CRASH)
+PAUSED = "start = time.monotonic()\nfor _ in range(30): time.sleep(0.1)\nif time.monotonic() > start + 3.5: "
+define("client hangs before any request", {"store": STORE}, ASK + PAUSED + "hang()", fault("pause", "client"))
+
+# A client that waits on a connection.
+MUTE = storing("time.sleep(999)")
+BLOCK = 'connect(), peer.settimeout(None), %s, ask("RPUSH", "jobs", "1")'
+stuck("client waits for a reply", BLOCK % "0", store=MUTE)
+stuck("client waits with keep-alive", BLOCK % "peer.setsockopt(1, socket.SO_KEEPALIVE, 1)", store=MUTE)
+stuck("client waits after its reply", BLOCK % "0" + ", peer.recv(9)")
+stuck("client leaves a request unanswered", 'connect(), fails(ask, "RPUSH", "jobs", "1")', store=MUTE)
+define("client waits on a dropped connection", {"store": STORE},
+       ASK + 'connect(), peer.settimeout(None), time.sleep(2.5), ask("GET", "mode")', DROP)
+
+
+def leak(name, handler):
+    define(name, {"store": HEAD + SERVER}, HEAD + RECONNECTS % handler + DRIVER,
+           *[fault("connection-reset", "n2", f"{1 + 2 * number}s") for number in range(9)],
+           keys={"store": {"ready": {"port": 7000}}}, chaos=24, workload="unique-ids", rate=2)
+
+
+leak("each fault leaks a socket", "kept.append(connection)")
+leak("one fault ends the service", "return False")
+
+
+# Locks. The holder has ticket-0, the client's lost request makes ticket-1, and its retry ticket-2.
+
+def lock(name, watched, holder="", store=ZOOKEEPER, then="0"):
+    head, _ = test_mechanisms.CONTENDER.split("time.sleep(2.5)")
+    client = changed(test_mechanisms.CONTENDER, 'ask(2, 4, sized(b"/lock/ticket-0") + b"\\1")',
+                     f'ask(2, 4, sized(b"/lock/ticket-{watched}") + b"\\1"), {then}' if watched is not None else "0")
+    client = changed(client, "    return lambda", "    globals()['stream'] = stream\n    return lambda")
+    holder = f"{head}time.sleep(0.5), ask(1, 1, create), time.sleep(3)\n{holder}\ntime.sleep(999)"
+    define(name, {"store": JUTE + store, "holder": JUTE + holder}, JUTE + client, lost_reply("CREATE"))
+
+
+lock("client waits for its own orphan", 1)
+lock("client waits for the holder", 0)
+lock("client and holder wait for each other", 0, 'ask(2, 4, sized(b"/lock/ticket-2") + b"\\1")')
+lock("client sets no watch", None)
+lock("client is told that the lock is free", 0, then="frame(stream)", store=changed(
+    ZOOKEEPER, "    except", """\
+            if operation == 4:
+                time.sleep(0.1), peer.sendall(sized(struct.pack(">iqiii", -1, -1, 0, 2, 3) + sized(b"/lock/ticket-0")))
+    except"""))
+
+
+# Jobs.
+
+def jobs(name, worker, trouble, **more):
+    client = ASK + """from driver import serve
+def submit(request):
+    while fails(ask, "RPUSH", "jobs", "job-%d" % request["job"]):
+        connect()
+connect(), serve(submit)
+"""
+    define(name, {"store": STORE, "worker": ASK + "connect()\n" + worker.replace("0.05", "0.15")}, client, trouble,
+           workload="jobs", rate=3, **more)
+
+
+jobs("a crash loses a job", WORKER, fault("crash", "worker"))
+jobs("a job runs twice", WORKER, lost_reply("RPUSH"))
+jobs("a lost reply loses a job", changed(WORKER, 'ask("HSET", "results", job)',
+                                         'if fails(ask, "HSET", "results", job): connect(); continue'),
+     lost_reply("HSET"))
+for name, then in {"worker stops polling": "0",
+                   "worker polls, but drops the jobs": 'ask("LPOP", "jobs"), ask("HSET", "results", "job-0")'}.items():
+    worker = changed(WORKER, "time.sleep(0.1)", 'reports.write(f"start {job[4:]}\\n")')
+    jobs(name, "try:\n" + textwrap.indent(worker, "    ") + f"""except OSError:
+    connect()
+    while True: {then}, time.sleep(0.5)
+""", fault("connection-reset", "worker"), options={"ready_within": "12s"})
+
+
+# A server and its files.
+
+def files(name, work, *script, fails_if="True", error="the data is corrupt"):
+    """`fails_if` decides at each restart."""
+    server = f"""import contextlib, os, time
+if os.path.exists("table"):
+    table = open("table").read()
+    if {fails_if}:
+        raise OSError("{error}")
+    time.sleep(999)
+open("table", "w").write("old" * 4), open("journal", "w").write("old" * 4), os.sync()
+time.sleep(1)
+{work}
+time.sleep(999)
+"""
+    define(name, {"store": server}, IDLE, *script or [POWER_LOSS], chaos=5)
+
+
+WRITE, REMOVE = 'open("table", "r+").write("new" * 4)', 'os.remove("journal"), os.fsync(os.open(".", 0))'
+UNDO = f'open("journal", "r+").write("old" * 4), os.sync(), {WRITE}, os.sync(), open("table", "r+").write("old" * 4)'
+FULL = [fault("full-disk", "store", "500ms"), fault("crash", "store", "3s")]
+IS_OLD = '"old" in table'
+files("a removal overtakes a write", f"{WRITE}, {REMOVE}", fails_if=IS_OLD)
+files("a write is synced before a removal", f"{WRITE}, os.sync(), {REMOVE}")
+files("a write follows a removal", f"{REMOVE}, {WRITE}", fails_if=IS_OLD)
+for name, file in ("the error names the damaged file", "table"), ("the error names another file", "journal"):
+    files(name, WRITE, fault("power-loss", "store", length="100ms"), fault("crash", "store", "3s"),
+          fails_if=IS_OLD + ' and (os.path.exists("again") or open("again", "w").close())', error=f"{file} is corrupt")
+files("a rollback is not synced", UNDO, fails_if='"new" in table')
+files("a rollback is synced", UNDO + ", os.sync()")
+files("a full disk cuts a write short", 'with contextlib.suppress(OSError): open("table", "ab", 0).write(bytes(9000))',
+      *FULL, fails_if="len(table) < 9000")
+files("a full disk has room for an overwrite", WRITE + ", os.sync()", *FULL)
+define("a server exits without a restart", {"store": ASK + PAUSED + "exit(1)\ntime.sleep(999)"}, IDLE, PAUSE)
+
+
+# A set, from which an acknowledged element is missing.
+
+def lost_element(name, store, *script, client=SET, **more):
+    define(name, {"store": store}, client, *script, workload="set", rate=3, **more)
+
+
+def journalled(recovery, end):
+    return durable(f'put("table", {recovery} get("table") or b" " * 400), os.sync()\nitems = get("table")[8:].split()',
+                   'put("journal", get("table")), items.append(value), '
+                   f'put("table", bytes([65 + len(items)]) * 8 + b" ".join(items)), {end}')
+
+
+def logged(recovery, commit='put("log", value.ljust(200), len(get("log")))'):
+    return durable(f'items = get("log").split(){recovery}', f"{commit}, items.append(value)")
+
+
+lost_element("a lost truncation causes a rollback", journalled('get("journal") or', 'os.truncate("journal", 0)'),
+             POWER_LOSS)
+lost_element("a journal that is never cleared causes a rollback", journalled('get("journal") or', "0"), POWER_LOSS)
+lost_element("recovery skips a value, with no rollback",
+             changed(journalled("", 'os.truncate("journal", 0)'), "[8:].split()", "[8:].split()[:-1]"), POWER_LOSS)
+lost_element("recovery ends the log too early", logged("[:2]", 'put("log", value.ljust(200), 200 * len(items))'), CRASH)
+lost_element("the value is safely on disk", logged("[:2]"), POWER_LOSS)
+lost_element("the value is not synced", logged("", 'open("log", "ab").write(value.ljust(200))'), POWER_LOSS)
+lost_element("a wipe removes the files", logged(""), fault("wipe", "store"))
+lost_element("the value is only in memory", STORE, CRASH)
+
+RELAY = """items.append(value)
+        if os.environ["ORRERY_NODE"] != "n1" or %s:
+            %s
+        for other in %s if os.environ["ORRERY_NODE"] == "n1" else []:
+            with socket.create_connection((other, 7000)) as peer:
+                peer.sendall(b"*2\\r\\n$5\\r\\nRPUSH\\r\\n$3\\r\\nset\\r\\n"), peer.recv(9)"""
+for name, parts in {
+        "one replica syncs, and one is not told": (False, "os.sync()", ["n2"]),
+        "all replicas sync": (True, "os.sync()", ["n2", "n3"]),
+        "all replicas write with O_DSYNC": (
+            True, 'os.write(os.open("log", os.O_CREAT | os.O_WRONLY | os.O_DSYNC), b"x")', ["n2", "n3"])}.items():
+    lost_element(name, "import os\n" + storing(RELAY % parts), fault("crash", "n1"), roles={"store": 3},
+                 client=SET.replace('"store"', '"n1"'))
+
+
+def replicated(name, keeps):
+    """n1 passes each value on to n2, which answers the reads."""
+    store = ASK + storing(f"""if os.environ["ORRERY_NODE"] == "n1": fails(ask, "RPUSH", "set", value.decode())
+        elif {keeps}: items.append(value)""")
+    client = changed(changed(SET, '"store"', "host"), "    with errors_as",
+                     '    globals()["host"] = "n2" if request["type"] == "read" else "n1"\n    with errors_as')
+    store = changed(store, "while True:\n    threading", 'time.sleep(0.5), connect("n2"), peer.settimeout(0.1)\n'
+                    "while True:\n    threading")
+    lost_element(name, store, fault("connection-drop" if keeps is True else "pause", "n2", length="50ms"),
+                 client=client, roles={"store": 2}, options={"settle": "1s"})
+
+
+replicated("a value does not reach the replica", True)
+replicated("a replica discards a value", 'value != b"7"')
+
+
+def driver(name, recovery, *script, before="0", **more):
+    """A driver with one connection, whose reads leave out the elements in `hidden`."""
+    lost_element(name, STORE, *script, **more, client=ASK + f"""from driver import CRASH, errors_as, serve
+hidden = []
+def perform(request):
+    with errors_as(CRASH, OSError):
+        if request["type"] == "read":
+            words = ask("LRANGE", "set").replace("OK", "-1").split()
+            return {{"value": [int(word) for word in set(words) if word not in hidden]}}
+        value = str(request["element"])
+        {before}
+        if fails(ask, "RPUSH", "set", value):
+            {recovery}
+connect(), serve(perform)
+""")
+
+
+SHORT_PAUSE = fault("pause", "store", length="700ms")
+REFUSAL = fault("connection-limit", "store", length="700ms", error="refused")
+driver("driver keeps its connection after a timeout", "raise OSError", SHORT_PAUSE)
+driver("driver reconnects after a timeout", 'time.sleep(1), connect(), hidden.append("1"); raise OSError', SHORT_PAUSE)
+driver("driver retries without the value", 'connect(), ask("RPUSH", "set", ""), hidden.append(value)',
+       lost_reply("RPUSH"))
+driver("driver retries what never arrived", 'connect(), ask("RPUSH", "set", value), hidden.append(value)', DROP)
+driver("driver retries what has arrived", 'connect(), ask("RPUSH", "set", value), hidden.append(value)',
+       lost_reply("RPUSH"))
+driver("driver connects again, and forgets the value", "0", REFUSAL,
+       before='if fails(connect): time.sleep(1), connect(); value = ""')
+driver("driver connects again, and sends the value", "0", REFUSAL,
+       before="if fails(connect): time.sleep(1), connect(), hidden.append(value)")
+driver("driver hangs", "hang()", RESET)
+for name, polls in ("for ever", 999), ("twice", 2), ("five times", 5):
+    driver(f"driver polls {name}",
+           f'connect(), [(ask("GET", "mode"), time.sleep(0.5)) for _ in range({polls})], hang()', RESET)
+for name, setting in {
+        "without a timeout": "0", "with a timeout": "peer.settimeout(999)",
+        "with SO_RCVTIMEO": "peer.setsockopt(1, socket.SO_RCVTIMEO, (999).to_bytes(16, 'little'))"}.items():
+    driver(f"driver waits {name}", f"connect(), peer.settimeout(None), {setting}, peer.recv(1)", RESET)
+driver("driver fails without asking", "globals().update(ask=lambda *_: os.close(-1)); raise OSError", RESET)
+driver("driver asks and fails", "connect(), globals().update(ask=lambda *words, ask=ask: ask(*words) + os.close(-1))"
+       "; raise OSError", RESET)
+
+
+# Shared volumes.
+
+def nfs(name, late, pause="4s", **export):
+    holder = f"""import fcntl, os, time
+fcntl.flock(lock := open("/data/lock", "w"), fcntl.LOCK_EX), time.sleep(4)
+{late}
+lock.close(), open("/data/g", "w").close(), time.sleep(999)
+"""
+    test = """import fcntl, os, time
+time.sleep(1), os.path.exists("/data/g")
+start = time.monotonic()
+fcntl.flock(lock := open("/data/lock", "w"), fcntl.LOCK_EX)
+open("/data/f", "w").write("mine")
+for _ in range(10):
+    os.path.exists("/data/g"), time.sleep(0.5)
+exit(1)
+"""
+    volumes = {"volumes": ["data:/data"]}
+    define(name, {"app": holder}, test, fault("pause", "app", "1500ms", pause), chaos=9, **volumes,
+           keys={"app": volumes, "nfs": {"exports": {"data": {"lease": "2s", **export}}}})
+
+
+LATE = 'open("/data/f", "w").write("late")'
+nfs("a holder writes after its lease", LATE)
+nfs("a holder is paused within its lease", LATE, "500ms", actimeo="0s")
+nfs("a holder locks again before it writes",
+    'fcntl.flock(lock, fcntl.LOCK_UN), fcntl.flock(lock, fcntl.LOCK_EX), ' + LATE)
+for name, code, reader in [
+        ("replicas overwrite a shared file", "", "get()"),
+        ("replicas extend a shared file", "items[:] = get(); ", "get()[1:]")]:
+    sharing = storing(code + 'items.append(value), open("/data/set", "wb").write(b"    " + b" ".join(items))')
+    lost_element(name, 'def get():\n    open("/data/set", "a")\n    return open("/data/set", "rb").read().split()\n'
+                 + changed(sharing, 'return b" ".join(items)', f'return b" ".join({reader})'),
+                 client=changed(SET, '"store"', '"n%d" % (1 + (time.monotonic() > START + 2))').replace(
+                     "def connect", "START = time.monotonic()\ndef connect"),
+                 roles={"store": 2}, keys={"store": {"volumes": ["data:/data"]}})
+
+
+# A failed test.
+
+def failed_test(name, body, *script, store=STORE):
+    define(name, {"store": store}, unit_test(body), *script)
+
+
+ORDER = 'connect(), time.sleep(%s)\nif fails(ask, "SET", "order", "7"): connect()\ntime.sleep(%s)\n'
+LOST = 'self.fail("order 7 is lost")'
+failed_test("a request about the order is struck", ORDER % (2.5, 0) + LOST, lost_reply("SET"))
+failed_test("a crash follows the order", ORDER % (1, 3) + LOST, CRASH)
+failed_test("two crashes follow the order", ORDER % (1, 3) + LOST,
+            *[fault("crash", "store", at, "100ms") for at in ("2s", "3s")])
+failed_test("a crash precedes the order", "time.sleep(3.5)\n" + ORDER % (0, 0) + LOST, CRASH)
+failed_test("the last request is struck", 'connect(), time.sleep(2.5)\nassert not fails(ask, "GET", "mode")', RESET)
+failed_test("a later request is refused", 'connect(), time.sleep(2.5)\nfails(ask, "GET", "mode"), time.sleep(1)\n'
+            'connect()\nassert ask("RPUSH", "jobs") == "OK"', RESET, store=storing('return b"ERR full"'))
+failed_test("an unused connection is reset", 'connect(), time.sleep(2.5)\nfails(ask, "GET", "mode") and hang()', RESET)
+failed_test("the store's clock is stepped", "time.sleep(3)\nassert False", fault("clock-step", "store", step="60s"))
+for name, length in ("a partition lasts until a crash", "3s"), ("a partition ends before a crash", "200ms"):
+    worker = ASK + 'connect()\nif os.path.exists("was cut"): exit(1)\n' \
+        'while not time.sleep(0.1): fails(connect) and open("was cut", "w")\n'
+    define(name, {"store": STORE, "worker": worker.replace("0.3", "0.05")}, IDLE,
+           {"at": "1s", "for": length, "do": "partition", "group": ["n1"], "others": ["n2"]},
+           fault("crash", "worker", "2500ms", "100ms"), chaos=5)
+for name, phases in ("a fixture fails", ("check()", "pass")), ("a test with a fixture fails", ("pass", "check()")):
+    test = ASK + """import pytest
+def check():
+    connect(), time.sleep(2.5), ask("GET", "mode")
+@pytest.fixture
+def link():
+    %s
+def test_it(link):
+    %s
+""" % phases
+    define(name, {"store": STORE}, test, RESET, env={"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"},
+           command=["/usr/bin/python3", "-m", "pytest", "-p", "no:cacheprovider", "client.py"])
+
+
+class Wrong(str):
+    """A near miss whose story has the sentence all the same."""
+
+
+# Each row has words of a sentence, the run in which it is true, and the near misses. With None for that run, the words
+# are only looked up in the source.
+CLAIMS = [
+    # ApplicationConduct
+    ("its write has taken effect", "app repeats a write", "app repeats a write that never arrived",
+     "app repeats a write that was refused", Wrong("app repeats a write that a crash cut short")),
+    ("answers without an error, although", "app swallows the error", "app reports the error",
+     "app repeats a write that never arrived", Wrong("app repeats a write at another replica")),
+    ("again after that connection has ended", "app reports the error", "app reconnects, and reports the error"),
+    # ClientConduct
+    ("never renews its subscription", "client reconnects", "client subscribes again"),
+    ("runs, but no longer listens", "store stops listening", "store is down for a while",
+     Wrong("store listens again"), Wrong("a fault refuses connections")),
+    ("never tries to connect again", "client gives up", "client reconnects", "store is down for a while"),
+    (" in vain", "store is down for a while", "connections are accepted, but not answered"),
+    ("without a successful reply", "connections are accepted, but not answered", "client reconnects"),
+    ("and never after", "store is down for a while", "client reconnects"),
+    ("is ready in the end", "store is down for a while", "store is down for good"),
+    ("it stays open", "client gives up on a slow store", "client gives up"),
+    ("though it was dropped", "client gives up on a dropped connection", "client gives up on a slow store"),
+    ("no single fault makes it", "each fault leaks a socket", "one fault ends the service"),
+    ("keeps repeating", "driver polls for ever", "driver polls twice", Wrong("driver polls five times")),
+    ("the last distinct requests of", "client gives up", "client hangs before any request"),
+    # Contention
+    (", which comes from ", "client waits for the holder", "client sets no watch",
+     Wrong("client is told that the lock is free")),
+    ("a request of its own", "client waits for its own orphan", "client waits for the holder"),
+    ("whose reply it never read", "client waits for its own orphan", "client waits for the holder"),
+    ("That is a cycle", "client and holder wait for each other", "client waits for the holder"),
+    # DatumCourse
+    ("the course of ", "a crash loses a job", "the value is only in memory"),
+    ("after which no message is seen to carry it", "a crash loses a job", "a job runs twice"),
+    ("never reaches these stages", "a crash loses a job", "a job runs twice"),
+    ("workers finish ", "a crash loses a job", "a job runs twice"),
+    ("which had it last, starts anew", "a crash loses a job", "a lost reply loses a job"),
+    # FileDamage
+    ("undoes unsynced changes to", "a removal overtakes a write", "a write is synced before a removal"),
+    ("fails operations on", "a full disk cuts a write short", "a full disk has room for an overwrite"),
+    ("was not synced before the", "a removal overtakes a write", "a write is synced before a removal",
+     "a write follows a removal"),
+    ("undoes no change to a file", "a write is synced before a removal", "a removal overtakes a write",
+     Wrong("a wipe removes the files")),
+    # Recovery
+    ("rolls back what it wrote for", "a lost truncation causes a rollback", "recovery skips a value, with no rollback"),
+    ("would have committed that", "a lost truncation causes a rollback",
+     "a journal that is never cleared causes a rollback"),
+    ("to end at offset", "recovery ends the log too early", "the value is safely on disk"),
+    ("undoes a rollback that", "a rollback is not synced", "a rollback is synced"),
+    # ReplicaReach
+    ("cannot have received it", "one replica syncs, and one is not told", "all replicas sync"),
+    ("cannot have synced it", "one replica syncs, and one is not told", "all replicas sync",
+     "all replicas write with O_DSYNC"),
+    # RequestMishaps
+    ("so the next meets the old reply", "driver keeps its connection after a timeout",
+     "driver reconnects after a timeout"),
+    ("the request that is acknowledged does not contain", "driver connects again, and forgets the value",
+     "driver connects again, and sends the value"),
+    ("retries a request, and ", "shop charges for each try", "shop charges once"),
+    ("so it arrives twice", "driver retries what has arrived", "driver retries what never arrived"),
+    ("but with other content", "driver retries without the value", "driver retries what has arrived"),
+    # SharedFiles
+    ("when its NFS lease expires", "a holder writes after its lease", "a holder is paused within its lease",
+     "a holder locks again before it writes"),
+    ("The caches of NFS give stale answers", "a holder writes after its lease", "a holder is paused within its lease"),
+    ("has stored, and none of its own writes", "replicas overwrite a shared file", "replicas extend a shared file"),
+    # ServerStory+Failure
+    ("its last success before the failure", "driver hangs", "driver retries what never arrived"),
+    (", which hangs", "driver hangs", "driver fails without asking"),
+    ("fails this and all its", "driver fails without asking", "driver reconnects after a timeout"),
+    ("no further request", "driver fails without asking", "driver asks and fails"),
+    ("does not end", None, "a test with a fixture fails"),
+    ("of a fixture", "a fixture fails", "a test with a fixture fails"),
+    ("and passes on a retry", None, "the last request is struck"),
+    ("still waits in", "client waits for a reply", "client leaves a request unanswered"),
+    ("with no reply to", "client waits for a reply", "client waits after its reply"),
+    (" without a timeout", "driver waits without a timeout", "driver waits with a timeout",
+     "driver waits with SO_RCVTIMEO"),
+    ("dropped it silently", "client waits on a dropped connection", "client waits for a reply"),
+    ("TCP never gives up on it", "client waits for a reply", "client waits with keep-alive",
+     "client waits on a dropped connection"),
+    ("TCP would give up on a silent peer", "client waits with keep-alive", "client waits for a reply"),
+    ("it never sends another", "worker stops polling", "worker polls, but drops the jobs"),
+    # ServerStory+Trail and ServerStory+Files
+    ("replies without having written to its disk", "the value is only in memory", "the value is safely on disk"),
+    ("loses what it has only in memory", "the value is only in memory", "the value is safely on disk"),
+    ("loses the unsynced write of", "the value is not synced", "the value is safely on disk"),
+    ("never synced", "the value is not synced", "the value is safely on disk"),
+    ("loses all or part of that write", "the error names the damaged file", "the error names another file"),
+    # FailedExchange
+    ("connects to n1:7000, and gets", "client cannot connect", Wrong("an unused connection is reset")),
+    # ServerStory+Faults, and Suspect with reruns
+    ("is needed, and enough", "the last request is struck", "a partition lasts until a crash",
+     "a crash follows the order"),
+    ("No fault is needed", "a crash follows the order", "the last request is struck"),
+    ("Earlier faults play a part", "a partition lasts until a crash", "a full disk has room for an overwrite"),
+    ("it came after ", None, "app ignores a moved name"),
+    ("it was in effect then", "a partition lasts until a crash", "a partition ends before a crash"),
+]
+# The same for the reasons of a suspicion, which a story gives only where no rerun has settled the cause.
+REASONS = [
+    ("still has the connection that it struck", "client waits on a dropped connection", "client waits for a reply"),
+    ("goes on using the connection to", "app ignores a moved name", "app follows a moved name, but stays broken"),
+    ("a request of the server that the clients call", "app reports the error", "the last request is struck"),
+    ("a request of the application while the test ran", "app swallows the error", "the last request is struck"),
+    ("a request of an operation that shows the violation", "a job runs twice", "a crash loses a job"),
+    ("whose retry repeated a write", "shop charges for each try", "shop charges once"),
+    ("it struck a request about ", "a request about the order is struck", "a crash follows the order"),
+    ("it is the first that could undo", "a crash follows the order", "a crash precedes the order"),
+    ("it took an unsynced write", "the value is not synced", "the value is safely on disk"),
+    (" from its way", "a value does not reach the replica", "a replica discards a value"),
+    ("it ended a process of", "the value is only in memory", "driver retries what never arrived"),
+    ("failed at the restart after it", "a rollback is synced", "a server exits without a restart"),
+    ("it is the last that damaged a file", "a full disk cuts a write short", "a full disk has room for an overwrite"),
+    ("it damaged a file that the error names", "the error names the damaged file", "the error names another file"),
+    ("first request that failed after the last success", "driver fails without asking",
+     "client hangs before any request"),
+    ("last request that failed", "the last request is struck", Wrong("a later request is refused")),
+    ("it changed the clock of the failing node", None, "the store's clock is stepped"),
+    ("though nothing else links the two", "a server exits without a restart", "the last request is struck"),
+]
+
+
+@pytest.fixture(scope="module")
+def found(tmp_path_factory):
+    """The folder of a run, and the record with the story of its first failing seed. Each is made once."""
+    @functools.cache
+    def found(name):
+        lab = Lab(tmp_path_factory.mktemp(re.sub(r"\W+", "-", name)))
+        for path, text in {**RUNS[name], "driver.py": (ROOT / "python/orrery_sim/driver.py").read_text()}.items():
+            lab.write(path, text)
+        output = lab.orrery("fuzz s.json5 --allow-scenario --seeds 1..12 --max-failures 1 --jobs 1 --json", 1, **PATH)
+        return lab, next(record for record in lab.records(output) if record["kind"] == "story")
+    return found
+
+
+@pytest.fixture(scope="module")
+def told(found):
+    """The story of a run, with or without reruns."""
+    @functools.cache
+    def told(name, is_tested=True):
+        lab, record = found(name)
+        if not is_tested:
+            command = f"explain s.json5@{record['seed']} --allow-scenario --depth sentence --json"
+            record = lab.report(lab.orrery(command, **PATH))
+        story = record["story"]
+        assert story["happened"] and story["property"] != "cluster-starts", story
+        assert is_tested or story["cause"]["reruns"] == 0
+        return story
+    return told
+
+
+def prose(story):
+    links = [entry for link in story.get("mechanism", []) for entry in (link, *link["events"])]
+    entries = [story.get("cause", {"text": ""}), *story["happened"], *links]
+    return "\n".join([story["headline"], *(entry["text"] for entry in entries), *story["why"]])
+
+
+def has(story, words):
+    return words.lower() in prose(story).lower()
+
+
+ROWS = [(row, row in CLAIMS) for row in CLAIMS + REASONS]
+
+
+@pytest.mark.parametrize("words, run, is_tested", [
+    pytest.param(words, run, is_tested, id=words) for (words, run, *_), is_tested in ROWS if run])
+def test_a_sentence_appears_where_it_is_true(told, words, run, is_tested):
+    assert has(told(run, is_tested), words), prose(told(run, is_tested))
+
+
+@pytest.mark.parametrize("words, true_run, run, is_tested", [
+    pytest.param(words, true_run, run, is_tested, id=f"{words}: {run}")
+    for (words, true_run, *runs), is_tested in ROWS for run in runs])
+def test_a_sentence_is_absent_where_it_is_false(told, request, words, true_run, run, is_tested):
+    story = told(run, is_tested)
+    # Most sentences are about the deciding fault, so a story without one would pass for that reason alone.
+    if true_run and "fault" in told(true_run, is_tested).get("cause", {}) and "is needed" not in words:
+        assert "fault" in story["cause"], prose(story)
+    # The mark comes late, so that it excuses nothing but the sentence.
+    if isinstance(run, Wrong):
+        request.applymarker(pytest.mark.xfail(strict=True, reason="the story states this falsely"))
+    assert not has(story, words), prose(story)
+
+
+def sources(pattern):
+    """The Swift files, without comments, and with the parts of a long string joined."""
+    texts = [re.sub(r"(?m)^ *//.*", "", path.read_text()) for path in sorted(STORIES.glob(pattern))]
+    return [re.sub(r'"\s+\+ "', "", text) for text in texts]
+
+
+def test_a_sentence_without_a_true_run_is_in_the_source():
+    text = "".join(sources("**/*.swift"))
+    assert [words for words, run, *_ in CLAIMS + REASONS if not run and words not in text] == []
+
+
+def test_every_mechanism_and_every_reason_has_a_row():
+    # These only join clauses that have rows of their own.
+    joining = ["chain.joined", "verdict)", "(tries)", "(action) ", "clauses.joined", "link(rest)", "(which)"]
+    known = [words for words, *_ in CLAIMS + REASONS] + joining
+    links = [call for text in sources("Mechanism/*.swift")
+             for call in re.findall(r"(?s)(?<!func )\blink\((?:rest\)|.*?(?:events:|\n\n|\}\n))", text)]
+    reasons = re.findall(r'(?:reason|because):[^"]{0,40}(".*")', *sources("Suspect.swift"))
+    assert len(links) > 20 and len(reasons) > 15
+    assert [text for text in links + reasons if not any(words in text for words in known)] == []
+
+
+@pytest.mark.xfail(strict=True, reason="the story says it of both crashes")
+def test_only_one_fault_is_the_first_that_could_undo_a_request(told):
+    assert told("two crashes follow the order", False)["cause"]["text"].count("it is the first that could undo") == 1
+
+
+def test_a_value_that_is_safely_on_disk_is_not_said_to_lack_durability(told):
+    story = told("the value is safely on disk")
+    assert has(story, "(synced at") and has(story, "Later reads must see an acknowledged write"), prose(story)
+    assert not has(story, "durable"), prose(story)
+
+
+def test_a_headline_quotes_no_log(told):
+    story = told("a rollback is synced")
+    assert "n1 logs: OSError: the data is corrupt" in prose(story)
+    assert story["headline"] == "n1 exited with code 1."
+
+
+NOISE = [fault("pause", "other", "500ms", "100ms"), fault("crash", "other", "1s", "100ms"),
+         fault("pause", "store", "1500ms", "100ms"), fault("crash", "other", "2200ms", "100ms")]
+define("one fault among others is enough", {"store": STORE, "other": "import time\ntime.sleep(999)"},
+       unit_test('connect(), ask("GET", "mode"), time.sleep(2.5), ask("GET", "mode")'), RESET, *NOISE)
+
+
+def test_a_fault_that_is_enough_is_told_from_the_rerun_without_the_others(told):
+    assert "Not shown: 4 faults" in told("one fault among others is enough", False)["cause"]["text"]
+    story = told("one fault among others is enough")
+    assert "the connection-reset at 2000.0 ms, is needed, and enough" in story["cause"]["text"]
+    assert "This story tells the rerun with that fault alone" in story["cause"]["text"]
+    assert [entry["name"] for entry in story["faults"]] == ["F1"]
+    assert not re.search(r"crash|pause|Not shown|\bn2\b|F2", prose(story)), prose(story)
+    assert not has(told("the last request is struck"), "This story tells the rerun")
+
+
+@pytest.mark.parametrize("run", [
+    "one fault among others is enough", "a partition lasts until a crash", "a crash follows the order"])
+def test_the_json_and_the_page_have_the_cause_of_the_terminal(found, run):
+    lab, record = found(run)
+    seed, cause = record["seed"], record["story"]["cause"]["text"]
+    command = f"run s.json5 --seed {seed} --allow-scenario"
+    terminal = re.search(r"tested in \d+ reruns?\S* (.*?) WHAT HAPPENED", lab.orrery(command, 1, **PATH))[1]
+    lab.orrery(f"report s.json5@{seed} --allow-scenario -o page.html", **PATH)
+    page = html.unescape(re.search(r'<p class="why">(.*?)</p>', (lab.folder / "page.html").read_text())[1])
+    assert terminal == lab.report(lab.orrery(command + " --json", 1, **PATH))["story"]["cause"]["text"] == page == cause
