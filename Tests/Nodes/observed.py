@@ -30,6 +30,11 @@ def candidate():
     server.settimeout(0.5)
     token, backoff = 0, 1
     time.sleep(int(os.environ["ORRERY_INDEX"]))
+    if flaw == "starts-late" and os.environ["ORRERY_INDEX"] == "0":
+        server.sendto(b"?", ("leases", 7000))
+        won = int(server.recv(9))
+        time.sleep(5)
+        report(f"lead {won}")
     while True:
         try:
             if not (token and flaw == "never-looks"):

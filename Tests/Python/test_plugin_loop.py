@@ -27,7 +27,8 @@ print(line, file=open(os.environ["CALLS"], "a"), flush=True)
 if "--console" in line:
     sys.exit(time.sleep(float(os.environ["AT_PROMPT"])))
 if "WAITS" in os.environ:
-    record("progress", runs=3, virtual_ns=21 * 10**9, failing_seeds=os.environ["WAITS"].split())
+    record("progress", runs=3, virtual_ns=21 * 10**9, failing_seeds=os.environ["WAITS"].split(),
+           failures=["assert 2 == 1"])
     time.sleep(60)
 if re.search(os.environ["FAILS"], line):
     record("finding", seed="{seed}", signature="F-12345678", property="test-passes")
@@ -118,6 +119,7 @@ def test_a_terminal_shows_progress_and_what_ctrl_c_has_ended(lab, calls, monkeyp
             screen += os.read(ours, 999)
     os.close(ours)
     assert f"test_a was interrupted after 3 runs (21.0 s virtual), with {words}" in screen.decode(), screen
+    assert screen.decode().count(f"test_a fails with seed {found}: assert 2 == 1") == len(found.split())
     stored = [json.loads(path.read_text())[0]["seed"] for path in lab.folder.glob(".orrery/pytest/*/seeds.json")]
     assert stored == found.split()
 

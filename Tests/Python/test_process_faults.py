@@ -98,6 +98,16 @@ def resume():
     connection.setsockopt(_socket.SOL_SOCKET, _socket.SO_KEEPALIVE, 1)""" + PEER, fault(kind, 1, 8), code=code)
 
 
+@pytest.mark.parametrize("silence, code", [(30, 0), (200, 1)])
+@pytest.mark.slow
+def test_a_server_that_has_lost_power_gets_the_time_of_a_keep_alive(lab, silence, code):
+    text = f"""
+if os.path.exists("life"): time.sleep({silence})
+open("life", "w").close(); os.sync()
+kept = listen(); time.sleep(999)"""
+    run(lab, server(lab, text), driver(lab, "def work(): return True"), fault("power-loss", 1, 1), chaos=3, code=code)
+
+
 @pytest.mark.parametrize("kind, length", [("process-pause", 4), ("process-pause", 9), ("pause", 4)])
 def test_a_paused_driver_is_not_overdue(lab, kind, length):
     work = 'print("DRIVER", flush=True)\ndef work(): return [time.sleep(0.1) for _ in range(7)]'

@@ -454,23 +454,19 @@ def test_it(link):
            command=["/usr/bin/python3", "-m", "pytest", "-p", "no:cacheprovider", "client.py"])
 
 
-class Wrong(str):
-    """A near miss whose story has the sentence all the same."""
-
-
 # Each row has words of a sentence, the run in which it is true, and the near misses. With None for that run, the words
 # are only looked up in the source.
 CLAIMS = [
     # ApplicationConduct
     ("its write has taken effect", "app repeats a write", "app repeats a write that never arrived",
-     "app repeats a write that was refused", Wrong("app repeats a write that a crash cut short")),
+     "app repeats a write that was refused", "app repeats a write that a crash cut short"),
     ("answers without an error, although", "app swallows the error", "app reports the error",
-     "app repeats a write that never arrived", Wrong("app repeats a write at another replica")),
+     "app repeats a write that never arrived", "app repeats a write at another replica"),
     ("again after that connection has ended", "app reports the error", "app reconnects, and reports the error"),
     # ClientConduct
     ("never renews its subscription", "client reconnects", "client subscribes again"),
     ("runs, but no longer listens", "store stops listening", "store is down for a while",
-     Wrong("store listens again"), Wrong("a fault refuses connections")),
+     "store listens again", "a fault refuses connections"),
     ("never tries to connect again", "client gives up", "client reconnects", "store is down for a while"),
     (" in vain", "store is down for a while", "connections are accepted, but not answered"),
     ("without a successful reply", "connections are accepted, but not answered", "client reconnects"),
@@ -479,11 +475,11 @@ CLAIMS = [
     ("it stays open", "client gives up on a slow store", "client gives up"),
     ("though it was dropped", "client gives up on a dropped connection", "client gives up on a slow store"),
     ("no single fault makes it", "each fault leaks a socket", "one fault ends the service"),
-    ("keeps repeating", "driver polls for ever", "driver polls twice", Wrong("driver polls five times")),
+    ("keeps repeating", "driver polls for ever", "driver polls twice", "driver polls five times"),
     ("the last distinct requests of", "client gives up", "client hangs before any request"),
     # Contention
     (", which comes from ", "client waits for the holder", "client sets no watch",
-     Wrong("client is told that the lock is free")),
+     "client is told that the lock is free"),
     ("a request of its own", "client waits for its own orphan", "client waits for the holder"),
     ("whose reply it never read", "client waits for its own orphan", "client waits for the holder"),
     ("That is a cycle", "client and holder wait for each other", "client waits for the holder"),
@@ -499,7 +495,7 @@ CLAIMS = [
     ("was not synced before the", "a removal overtakes a write", "a write is synced before a removal",
      "a write follows a removal"),
     ("undoes no change to a file", "a write is synced before a removal", "a removal overtakes a write",
-     Wrong("a wipe removes the files")),
+     "a wipe removes the files"),
     # Recovery
     ("rolls back what it wrote for", "a lost truncation causes a rollback", "recovery skips a value, with no rollback"),
     ("would have committed that", "a lost truncation causes a rollback",
@@ -547,7 +543,7 @@ CLAIMS = [
     ("never synced", "the value is not synced", "the value is safely on disk"),
     ("loses all or part of that write", "the error names the damaged file", "the error names another file"),
     # FailedExchange
-    ("connects to n1:7000, and gets", "client cannot connect", Wrong("an unused connection is reset")),
+    ("connects to n1:7000, and gets", "client cannot connect", "an unused connection is reset"),
     # ServerStory+Faults, and Suspect with reruns
     ("is needed, and enough", "the last request is struck", "a partition lasts until a crash",
      "a crash follows the order"),
@@ -565,7 +561,7 @@ REASONS = [
     ("a request of an operation that shows the violation", "a job runs twice", "a crash loses a job"),
     ("whose retry repeated a write", "shop charges for each try", "shop charges once"),
     ("it struck a request about ", "a request about the order is struck", "a crash follows the order"),
-    ("it is the first that could undo", "a crash follows the order", "a crash precedes the order"),
+    ("it came later, and could undo", "a crash follows the order", "a crash precedes the order"),
     ("it took an unsynced write", "the value is not synced", "the value is safely on disk"),
     (" from its way", "a value does not reach the replica", "a replica discards a value"),
     ("it ended a process of", "the value is only in memory", "driver retries what never arrived"),
@@ -574,7 +570,8 @@ REASONS = [
     ("it damaged a file that the error names", "the error names the damaged file", "the error names another file"),
     ("first request that failed after the last success", "driver fails without asking",
      "client hangs before any request"),
-    ("last request that failed", "the last request is struck", Wrong("a later request is refused")),
+    ("last request that failed", "the last request is struck", "a later request is refused"),
+    ("it struck a request that failed", "a later request is refused", "a server exits without a restart"),
     ("it changed the clock of the failing node", None, "the store's clock is stepped"),
     ("though nothing else links the two", "a server exits without a restart", "the last request is struck"),
 ]
@@ -631,14 +628,11 @@ def test_a_sentence_appears_where_it_is_true(told, words, run, is_tested):
 @pytest.mark.parametrize("words, true_run, run, is_tested", [
     pytest.param(words, true_run, run, is_tested, id=f"{words}: {run}")
     for (words, true_run, *runs), is_tested in ROWS for run in runs])
-def test_a_sentence_is_absent_where_it_is_false(told, request, words, true_run, run, is_tested):
+def test_a_sentence_is_absent_where_it_is_false(told, words, true_run, run, is_tested):
     story = told(run, is_tested)
     # Most sentences are about the deciding fault, so a story without one would pass for that reason alone.
     if true_run and "fault" in told(true_run, is_tested).get("cause", {}) and "is needed" not in words:
         assert "fault" in story["cause"], prose(story)
-    # The mark comes late, so that it excuses nothing but the sentence.
-    if isinstance(run, Wrong):
-        request.applymarker(pytest.mark.xfail(strict=True, reason="the story states this falsely"))
     assert not has(story, words), prose(story)
 
 
@@ -664,9 +658,9 @@ def test_every_mechanism_and_every_reason_has_a_row():
     assert [text for text in links + reasons if not any(words in text for words in known)] == []
 
 
-@pytest.mark.xfail(strict=True, reason="the story says it of both crashes")
-def test_only_one_fault_is_the_first_that_could_undo_a_request(told):
-    assert told("two crashes follow the order", False)["cause"]["text"].count("it is the first that could undo") == 1
+def test_of_two_faults_that_could_undo_a_request_none_is_called_the_first(told):
+    text = told("two crashes follow the order", False)["cause"]["text"]
+    assert text.count("could undo") == 2 and "first" not in text
 
 
 def test_a_value_that_is_safely_on_disk_is_not_said_to_lack_durability(told):

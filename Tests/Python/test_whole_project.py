@@ -1,4 +1,5 @@
 """`orrery test --with compose.yaml --faults production`, on a shop whose image is not built and whose tests are ordinary."""
+import os
 import re
 
 import pytest
@@ -259,7 +260,7 @@ def test_the_scenario_holds_no_value_that_an_inline_dockerfile_refers_to(shop):
 @pytest.mark.parametrize("start, call", [
     ("CMD ./api", "backend build -tags prod ./cmd/api"), ('CMD ["/out/worker"]', "backend build ./cmd/worker")])
 def test_a_go_service_is_compiled_from_the_build_that_makes_its_program(shop, start, call):
-    shop.write("tools/go", f'#!/bin/sh\nprintf "#!/bin/sh\\nexec /bin/sleep 99" >"$3"; /bin/chmod +x "$3"; verb=$1; shift 3\n'
+    shop.write("tools/go", f'#!/bin/sh\n/bin/mkdir -p "${{3%/*}}"\nprintf "#!/bin/sh\\nexec /bin/sleep 99" >"$3"; /bin/chmod +x "$3"; verb=$1; shift 3\n'
                            f'echo "$(/usr/bin/basename "$(pwd)") $verb $*" >{shop.folder}/calls')
     shop.write("backend/api", "#!/bin/sh\necho stale; exit 1")
     shop.write("Dockerfile", "FROM golang\nWORKDIR /src\nCOPY backend/ .\n"
@@ -267,3 +268,36 @@ def test_a_go_service_is_compiled_from_the_build_that_makes_its_program(shop, st
     shop.write("compose.yaml", "services: {web: {build: .}}")
     shop.orrery("test --with compose.yaml --runs 1 -- python3 -Sc pass")
     assert (shop.folder / "calls").read_text().strip() == call
+
+
+@pytest.mark.slow
+def test_a_status_of_a_call_that_got_no_reply_is_no_wrong_answer(shop):
+    lenient = "def call(*words, call=call):\n    try: return call(*words)\n    except (OSError, ValueError): return 0\n"
+    shop.write("test_shop.py", SUITE.replace("def count(", lenient + "def count(").replace('    call("POST", key)\n', "")
+               .replace('call("GET", key), 1', 'call("POST", key), 1'))
+    assert "0 != 1, under" in run(shop, f"{FAULTS} --seed 1 --runs 4", 0, tests=12)
+
+
+@pytest.mark.slow
+def test_a_hang_is_a_finding_although_the_runner_has_a_timer(shop):
+    patient = "import threading\ntimer = threading.Timer(3000, print); timer.daemon = True; timer.start()\n"
+    shop.write("test_shop.py", patient + SUITE)
+    shop.write("app/web.py", WEB.replace('print("the store is unwell", flush=True)', "__import__('time').sleep(1e6)"))
+    assert "made no progress" in run(shop, f"{FAULTS} --seed 1 --runs 2", 1)
+
+
+@pytest.mark.skipif(not os.path.exists("/usr/sbin/nginx"), reason="nginx is not installed")
+def test_a_gateway_runs_on_the_installed_nginx(shop):
+    shop.write("site.conf", "server { listen 80; location / { proxy_pass http://web; } }")
+    gateway = '  gateway: {image: nginx, ports: ["8000:80"], depends_on: [web], volumes: ["./site.conf:/etc/nginx/conf.d/default.conf"]}'
+    shop.write("compose.yaml", COMPOSE.replace('ports: ["8000:80"]', 'ports: ["8001:80"]') + gateway)
+    shop.write("test_shop.py", SUITE.replace('split("\\n\\n")', 'split("\\n\\n", 1)'))
+    shop.write("app/web.py", WEB.replace("(line.split() for line in islice(peer.makefile(), 2))", "peer.recv(999).decode().split()[:3], 0"))
+    output = run(shop, "--seed 1 --runs 1", 0, tests=2)
+    assert "using the installed nginx" in output and "2 passed" in output and "no test connected" not in output
+
+
+def test_an_installed_server_leaves_out_a_mount_inside_another(shop):
+    mounts = '{image: "redis:7", volumes: ["./config:/config", "./app:/config/app"]}'
+    shop.write("compose.yaml", COMPOSE.replace('{image: "redis:7"}', mounts))
+    assert "not carried over of store: /config/app" in run(shop, "--seed 1 --runs 1", 0, tests=1)

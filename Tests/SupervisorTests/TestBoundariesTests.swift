@@ -20,7 +20,15 @@ struct TestBoundariesTests {
       (["    Start  3: adds\n"], "adds"),
       (["..[orrery] began\t3\t\tcart adds\n"], "cart adds"),
     ]
-    for (writes, name) in outputs { #expect(Self.events(of: writes) == [.next(name)]) }
+    for (writes, name) in outputs {
+      #expect(Self.events(of: writes).filter { $0 != .tearsDown } == [.next(name)])
+    }
+  }
+
+  @Test(arguments: ["PASSED", "FAILED", "\u{1b}[32mPASSED"])
+  func `the teardown of pytest follows its outcome`(outcome: String) {
+    #expect(Self.events(of: ["t.py::test_a ", outcome]) == [.next("t.py::test_a"), .tearsDown])
+    #expect(Self.events(of: ["t.py::test_a ", "some output"]) == [.next("t.py::test_a")])
   }
 
   @Test func `the tests of Go may overlap`() {

@@ -65,7 +65,9 @@ struct FailedExchange {
       guard end.error != 0 || life.upperBound - life.lowerBound > Self.longestConnect else {
         return nil
       }
-      (moment, period, since) = (flow.history.opened, life, life.lowerBound)
+      // A connection that has been made, as for a pool, fails only when it is used.
+      let use: Moment? = flow.history.isEstablished ? flow.history.reported : nil
+      (moment, period, since) = (use ?? flow.history.opened, life, life.lowerBound)
     }
   }
 

@@ -160,8 +160,7 @@ extension ServerStory {
       of: clue.requests, because: "it struck a request about \(clue.name)")
     return direct
       + later.prefix(direct.isEmpty ? Self.mostUndoers : 0).map {
-        Suspect(
-          impact: $0, reason: "it is the first that could undo the requests about \(clue.name)")
+        Suspect(impact: $0, reason: "it came later, and could undo the requests about \(clue.name)")
       }
   }
 
@@ -248,9 +247,11 @@ extension ServerStory {
       ? "first request that failed after the last success" : "last request that failed"
     let failedExchanges: [FailedExchange] =
       failure.isLiveness ? failure.failedExchanges : failure.failedExchanges.reversed()
-    let all: [Suspect] = culprits(
-      of: Array(failedExchanges.prefix(Self.mostTracedExchanges)), because: "it struck the \(which)"
-    )
+    let others: [FailedExchange] = Array(
+      failedExchanges.prefix(Self.mostTracedExchanges).dropFirst())
+    let all: [Suspect] =
+      culprits(of: Array(failedExchanges.prefix(1)), because: "it struck the \(which)")
+      + culprits(of: others, because: "it struck a request that failed")
     // Once the failure is traced to some requests, another that failed later is near it only in time.
     let isLink: Bool = failure.isLiveness || trail == nil && (ofClue + ofRepeatedWrite).isEmpty
     return all.enumerated().map {

@@ -49,6 +49,19 @@ import Testing
   }
 
   @Test(arguments: [
+    (#"{ at: "12s", for: "1s", do: "crash", node: "n1" }"#, "takes office with a stale token"),
+    (#"{ at: "1s", for: "3500ms", do: "pause", node: "n2" }"#, "ok"),
+  ])
+  func `only a pause excuses taking office with a stale token`(script: String, kind: String) throws
+  {
+    let found = try verdict(
+      roles: ["leases": 1, "candidate": 2], flaw: "starts-late",
+      clients: #"workload: "leader-election", overlap: "5s", every: "2s""#, script: script,
+      chaos: 13)
+    #expect(found == kind)
+  }
+
+  @Test(arguments: [
     ("none", pause, "", "ok"), ("none", pause, #"guarantee: "exactly-once""#, "missed"),
     ("catches-up", pause, #"guarantee: "exactly-once""#, "ok"), ("none", step, "", "ok"),
     ("none", shortage, #"guarantee: "exactly-once""#, "ok"),

@@ -33,12 +33,14 @@ extension ServicesImport {
     options = options.setting(
       "variables", to: .list(service.project.variableFiles.map(JSON5Value.text)))
     let folder: String = service.project.relative(unbuilt.folder)
+    let command: String = unbuilt.written.flatMap { $0.split(whereSeparator: \.isWhitespace) }
+      .joined(separator: " ").replacing("$$", with: "$")
     caller.note(
       "no image of \(service.name) is built; running its command from \(folder == "." ? "the working folder" : folder), "
-        + "with your own runtime: \(unbuilt.written.joined(separator: " ").replacing("$$", with: "$"))"
+        + "with your own runtime: \(command)"
     )
     let lost: [String] =
-      service.omissions + (service.keys[["volumes"]]?.scalars ?? [])
+      service.omissions + service.lostVolumes
       + (builder.hasInterpolatedDockerfile ? ["dockerfile_inline, which uses variables"] : [])
     if !lost.isEmpty {
       caller.note("not carried over of \(service.name): \(lost.joined(separator: "; "))")

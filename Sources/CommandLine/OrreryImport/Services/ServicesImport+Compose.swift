@@ -115,6 +115,8 @@ extension ServicesImport {
       keys = try installedKeys(for: service, with: &own)
       settings = own
       allowForStart(of: own.kind)
+    } else if let own = nginxKeys(for: service) {
+      keys = own
     } else if let error = service.platformError {
       throw caller.failure("cannot use the image \(service.image)", error.description)
     } else {
@@ -177,21 +179,27 @@ extension ServicesImport {
     if service.dockerfile != nil {
       caller.note("not carried over of \(service.name): its Dockerfile")
     }
-    // Only a container's files are interpolated.
-    let inline: [String] = (service.keys[["files"]]?.children ?? []).filter {
-      $0.value[["content"]]?.scalar?.contains("$") == true
+    // Only a container's files are interpolated, and may lie inside one another.
+    let files: [(step: String, value: JSON5Value)] = service.keys[["files"]]?.children ?? []
+    let dropped: [String] = files.filter { path, source in
+      source[["content"]]?.scalar?.contains("$") == true
+        || files.contains { path.hasPrefix($0.step + "/") }
     }.map(\.step)
-    let lost: [String] = inline + (service.keys[["volumes"]]?.scalars ?? [])
+    let lost: [String] = dropped + service.lostVolumes
     if !lost.isEmpty {
       caller.note("not carried over of \(service.name): \(lost.joined(separator: "; "))")
     }
-    let own: JSON5Value = service.keys.changing(["files"]) { $0.removing(inline) } ?? service.keys
+    let own: JSON5Value = service.keys.changing(["files"]) { $0.removing(dropped) } ?? service.keys
+    return server.keys(with: settings).filled(with: Self.standInKeys(of: own))
+  }
+
+  /// Those keys of a converted service that mean the same for an installed server.
+  static func standInKeys(of keys: JSON5Value) -> [(String, JSON5Value)] {
     let kept: [String] = [
       "publish", "files", "aliases", "hostname", "after", "after_start", "network_of",
       "extra_hosts",
     ]
-    return server.keys(with: settings).filled(
-      with: own.children.filter { kept.contains($0.step) }.map { ($0.step, $0.value) })
+    return keys.children.filter { kept.contains($0.step) }.map { ($0.step, $0.value) }
   }
 }
 
@@ -208,7 +216,14 @@ extension ComposeService {
       ?? base.flatMap { UsualServer(named: Self.product(of: $0)) }
   }
 
-  private static func product(of image: String) -> String {
+  /// The volumes that it shares with other services, which only containers do.
+  var lostVolumes: [String] {
+    (keys[["volumes"]]?.scalars ?? []).map {
+      "the sharing of \($0.after(":") ?? $0) with other services"
+    }
+  }
+
+  static func product(of image: String) -> String {
     String((image.prefix { $0 != "@" }.split(separator: "/").last ?? "").prefix { $0 != ":" })
   }
 

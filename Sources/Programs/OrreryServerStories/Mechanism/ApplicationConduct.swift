@@ -36,7 +36,7 @@ struct ApplicationConduct: Mechanism {
 
   /// The observation that a write took effect, its reply was lost, and the next write is the same one again.
   private func repeatedWrite(after exchange: FailedExchange) -> Story.Link? {
-    guard let failed = exchange.request, failed.received != nil else { return nil }
+    guard let failed = exchange.request, failed.reply?.isError == false else { return nil }
     let writes: [CapturedMessage] = requests(beside: exchange).filter {
       RepeatedWrite.hasWritten($0, in: run)
     }
@@ -68,8 +68,9 @@ struct ApplicationConduct: Mechanism {
           && call.reply.map { exchange.moment <= $0.sent } == true
       }),
       let answer = call.reply, !answer.isError, answer.sent <= story.end,
-      !requests(beside: exchange).contains(where: {
-        exchange.moment < $0.sent && $0.sent < answer.sent && $0.reply?.received != nil
+      !run.requests[node].contains(where: {
+        run.role(of: $0.recipient) == run.role(of: exchange.flow.key.server)
+          && exchange.moment < $0.sent && $0.sent < answer.sent && $0.reply?.received != nil
           && $0.reply?.isError == false
           && (exchange.request?.shape ?? $0.shape) == $0.shape
       })

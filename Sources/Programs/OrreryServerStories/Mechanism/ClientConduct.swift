@@ -111,12 +111,14 @@ struct ClientConduct: Mechanism {
         )
       else { continue }
       let refused: [Moment] = flows[served...].filter {
-        $0.history.end?.error == Self.connectionRefused
+        $0.history.end?.error == Self.connectionRefused && $0.history.strikes.isEmpty
       }.map(
         \.history.opened
       )
       .filter { state.moment < $0 }
-      guard refused.count >= Self.fewestRepeats else { continue }
+      guard refused.count >= Self.fewestRepeats, flows.last?.history.isEstablished == false else {
+        continue
+      }
       return link(
         "\(NodeID(node)) runs, but no longer listens on port \(flows[0].key.ports[1]): connections to it get "
           + "ECONNREFUSED\(story.repeats(refused))")
@@ -212,7 +214,13 @@ struct ClientConduct: Mechanism {
     let loops: [[CapturedMessage]] = run.requests[node].filter {
       calm < $0.sent.instant && $0.sent < end
     }
-    .grouped { "\($0.shape) \($0.reply?.shape ?? "")" }.filter { $0.count >= Self.fewestRepeats }
+    .grouped { "\($0.shape) \($0.reply?.shape ?? "")" }.filter { loop in
+      // A loop that has been silent for longer than it has run is over.
+      let (first, last): (Instant, Instant) = (
+        loop[0].sent.instant, loop[loop.count - 1].sent.instant
+      )
+      return loop.count >= Self.fewestRepeats && end.instant - last <= last - first
+    }
     guard !loops.isEmpty else { return nil }
     return link(
       "after the last fault, \(NodeID(node)) keeps repeating",

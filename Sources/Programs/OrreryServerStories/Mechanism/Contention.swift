@@ -35,7 +35,7 @@ struct Contention: Mechanism {
     while let request = wait, chain.count < Self.longestChain,
       known.insert(request.sent.serial).inserted,
       let name = request.firstChild ?? request.subject,
-      let origin = origin(of: name, before: request)
+      let origin = origin(of: name, before: request), !isNotified(after: request, about: name)
     {
       let (waiter, owner): (NodeID, NodeID) = (NodeID(request.sender), NodeID(origin.sender))
       let isUnread: Bool = origin.reply?.received == nil
@@ -55,6 +55,15 @@ struct Contention: Mechanism {
       ? ". That is a cycle" : ""
     let lines: [Step] = events.grouped { [$0.moment.event, $0.moment.serial] }.map { $0[0] }
     return [link(chain.joined(separator: "; ") + cycle, events: lines.suffix(Self.mostEvents))]
+  }
+
+  /// Whether the sender of a watch has read the notification for it.
+  private func isNotified(after request: CapturedMessage, about name: Substring) -> Bool {
+    guard request.setsWatch, let reply = request.reply else { return false }
+    return run.messages(on: run.capture.flows[request.flow]).contains {
+      !$0.isRequest && $0.request == nil && reply.sent < $0.sent && $0.received != nil
+        && $0.bytes.place(of: Array(name.utf8)) != nil
+    }
   }
 
   /// Whether a failed test had been watching a key for so long that it probably ran into a timeout.

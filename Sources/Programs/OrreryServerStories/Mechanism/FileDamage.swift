@@ -198,7 +198,8 @@ struct FileDamage: Mechanism {
   private var interruption: [Story.Link] {
     let isAboutWorkers: Bool =
       story.failure.isLiveness || story.trail?.datum.call.function == "submit"
-    guard let impact = story.named.first?.impact, impact.stops, story.failure.test == nil,
+    guard let impact = story.named.first?.impact, impact.stops, impact.kind != .wipe,
+      story.failure.test == nil,
       let node = nodes.first(where: impact.nodes.contains), run.isServer(node),
       node == story.trail?.server ?? node,
       !isAboutWorkers || story.failure.nodes.contains(node)

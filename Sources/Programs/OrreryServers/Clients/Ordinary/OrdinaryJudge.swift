@@ -81,7 +81,7 @@ struct OrdinaryJudge {
       else { return nil }
       let mayBeLeftover: Bool =
         !isToldOfError(test) || Self.leftoverWords.contains(where: (test.message ?? "").has)
-      if let interruptedTest, !suite.hasServerErrorAfterHeal, mayBeLeftover {
+      if let interruptedTest, !suite.isUnwellAfterHeal, mayBeLeftover {
         doubt =
           doubt ?? "\(test.fullName) failed after the heal, perhaps because of data that "
           + "\(interruptedTest) left when a fault interrupted it"
@@ -121,7 +121,9 @@ struct OrdinaryJudge {
   private func isError(_ test: FailedTest) -> Bool {
     // A runner that announces no tests has a single episode.
     let hasServerError: Bool =
-      episode(of: test).map { suite.episodes[$0].hasServerError } ?? !suite.serverErrors.isEmpty
+      episode(of: test).map {
+        suite.episodes[$0].hasServerError || suite.episodes[$0].endsWithoutReply
+      } ?? !suite.serverErrors.isEmpty
     return hasServerError || test.fixturePhase != nil || isToldOfError(test)
   }
 
@@ -130,7 +132,7 @@ struct OrdinaryJudge {
     let message: String = test.message ?? ""
     let numbers: [Substring] = message.split { !$0.isNumber }
     // Tests that run in parallel see each other's replies.
-    let statuses: [String] = suite.hasSeenStatus ? suite.serverErrors : Self.errorStatuses
+    let statuses: [String] = suite.replies.hasSeenStatus ? suite.serverErrors : Self.errorStatuses
     return test.status == .unfinished || FailureKind(of: message) == .error
       || numbers.contains { statuses.contains(String($0)) }
         && numbers.contains(where: Self.expectedStatuses.contains)

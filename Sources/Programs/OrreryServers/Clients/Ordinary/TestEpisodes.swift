@@ -21,6 +21,8 @@ final class TestEpisodes {
     var fault: String?
     /// Whether the test program has been sent an HTTP status of 500 or more.
     var hasServerError: Bool = false
+    /// Whether its last call of an HTTP server has been refused or cut off.
+    var endsWithoutReply: Bool = false
     /// Whether the test has ended after waiting for a server that a fault still kept from working.
     var hasWaitedInVain: Bool = false
     /// Whether only its teardown is left.
@@ -35,8 +37,6 @@ final class TestEpisodes {
     Targets.ofHTTP + [.lostReply, .connectionReset, .connectionDrop]
   /// A test that ends so long after an outage has begun has slept or polled; its requests alone take less.
   private static let shortestWait: Nanoseconds = .milliseconds(200)
-  /// The length of a status line up to the end of its code.
-  private static let statusEnd: Int = "HTTP/1.1 500".count
   /// How many times its usual weight a request has that changes data; faults there find the most.
   private static let changeFactor: UInt64 = 3
   /// How often a held test program looks at the servers.
@@ -47,10 +47,9 @@ final class TestEpisodes {
   private(set) var episodes: [Episode] = [Episode(name: "", followsFault: false)]
   /// The HTTP statuses of 500 or more that the test program has been sent.
   private(set) var serverErrors: [String] = []
-  /// Whether it has been sent any HTTP status; if not, the application may run inside the test program.
-  private(set) var hasSeenStatus: Bool = false
-  /// Whether it has been sent a status of 500 or more in the second pass.
-  private(set) var hasServerErrorAfterHeal: Bool = false
+  private(set) var replies: HTTPReplies = HTTPReplies()
+  /// Whether a call has got no reply, or a status of 500 or more, in the second pass.
+  private(set) var isUnwellAfterHeal: Bool = false
   /// Whether a nemesis takes the injection points.
   var isWatched: Bool = false
   /// Whether the first pass of the suite is over.
@@ -65,8 +64,6 @@ final class TestEpisodes {
   private var poised: String?
   /// When the first fault began from which the servers have not recovered yet.
   private var outage: Instant?
-  /// The beginnings of status lines whose codes are yet to come, by the test program's port.
-  private var heads: SortedMap<UInt16, [UInt8]> = SortedMap()
   private var heldSince: Instant?
 
   init(under options: OrdinaryTests, in cluster: Cluster) {
@@ -132,21 +129,11 @@ final class TestEpisodes {
 
   /// Looks at what the test program is sent.
   func observe(_ segments: [Segment]) {
-    for segment in segments where !segment.payload.isEmpty {
-      let port: UInt16 = segment.destination.port
-      // A status line may be split between segments.
-      let head: [UInt8] =
-        (exchange(&heads[port], with: nil) ?? []) + segment.payload.prefix(Self.statusEnd)
-      guard zip(head, "HTTP/1.".utf8).allSatisfy(==) else { continue }
-      guard head.count >= Self.statusEnd else {
-        heads[port] = head
-        continue
-      }
-      let status: String = String(
-        decoding: head.prefix(Self.statusEnd).suffix("500".count), as: UTF8.self)
-      hasSeenStatus = true
-      guard status.hasPrefix("5") else { continue }
-      hasServerErrorAfterHeal = isOver
+    for reply in segments.compactMap({ replies.read($0) }) {
+      episodes[last].endsWithoutReply = reply == .missing
+      guard reply != .success else { continue }
+      isUnwellAfterHeal = isOver
+      guard case .serverError(let status) = reply else { continue }
       episodes[last].hasServerError = true
       if !serverErrors.contains(status) { serverErrors.append(status) }
     }

@@ -37,10 +37,9 @@ struct ServerUse {
       !$0.isDoneJob && ($0.program.serverWorkspace == nil || !$0.program.published.isEmpty)
     }
     var used: [Int] = cluster.servers.filter { isUsed[$0.id.denseIndex] }.map(\.role)
-    // Tests use the servers behind the project's own service through that; roles come after those that they need.
-    for node in cluster.servers.reversed()
-    where used.contains(node.role) && node.program.isLikeContainer {
-      used += node.program.after.flatMap(cluster.options.cluster.nodes(of:)).map {
+    // Tests use the servers behind a service or a gateway through that; roles come after those that they need.
+    for node in cluster.servers.reversed() where used.contains(node.role) {
+      used += (node.program.after + node.program.afterStart).flatMap(cluster.options.cluster.nodes(of:)).map {
         cluster[$0].role
       }
     }

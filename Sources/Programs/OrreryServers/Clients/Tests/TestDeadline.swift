@@ -54,6 +54,8 @@ final class TestDeadline {
     cluster.servers.map { $0.reassessment.duration }.max() ?? .zero
   }
 
+  /// Whether a run without faults has shown how long the tests wait; a longer timer is then the runner's own limit.
+  private var isLengthKnown: Bool { options.ordinaryTests?.activity != nil }
   private var isOpenEnded: Bool { options.control.isOpenEnded }
   private var watchTime: Nanoseconds {
     isOpenEnded ? max(options.patience, Self.longestSilence) : options.patience
@@ -199,7 +201,9 @@ final class TestDeadline {
       verdicts.fail(
         .testPasses, with: symptom, at: node,
         quotesLog: !node.log.lines(ofStart: false).isEmpty)
-    } else if let sign = watch?.signOfLife(until: hang.survey, given: hang.traceback) {
+    } else if let sign = watch?.signOfLife(
+      until: hang.survey, given: hang.traceback, countingTimers: !isLengthKnown)
+    {
       let reason: String =
         "\(node.id) \(head), but \(sign), so it may only need a longer phases.quiet; \(hang.words); "
         + node.log.ending.text

@@ -30,7 +30,9 @@ struct TestWatch {
   }
 
   /// Why it may yet end by itself, as the rest of a sentence about it; nil if it hangs.
-  func signOfLife(until last: ProgramSurvey, given traceback: Traceback) -> String? {
+  func signOfLife(
+    until last: ProgramSurvey, given traceback: Traceback, countingTimers: Bool = true
+  ) -> String? {
     if last.output > first.output { return "still logs" }
     if hasWritten { return "still writes files" }
     if last.isBusy { return "still computes" }
@@ -38,7 +40,7 @@ struct TestWatch {
     let isBeating: Bool = first.waitsForEver && last.waitsForEver && payloads.count * 4 <= messages
     if messages > 0, !isBeating { return "still talks to other nodes" }
     let sleeps: Bool = max(first.longestWait, last.longestWait) > Self.longestPause.count
-    return sleeps || traceback.hasTimeout ? "waits for a timer" : nil
+    return countingTimers && (sleeps || traceback.hasTimeout) ? "waits for a timer" : nil
   }
 }
 
