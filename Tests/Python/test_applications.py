@@ -46,11 +46,16 @@ def run(lab, script, trait="plain"):
                 "app": {"command": [*PYTHON, "application.py", trait], "after": "store", "ready": {"port": 8000}}}}},
         "clients": {"workload": "set", "count": 1, "rate": 2, "servers": "app", "http": {
             "port": 8000, "add": {"method": "PUT", "path": "/${element}"}, "read": {"path": "/", "value": "$"}}}}))
-    return lab.report(lab.orrery("run s.json5 --allow-scenario --json", 1, PATH="/usr/bin:/bin"))
+    return lab.report(lab.orrery("run s.json5 --allow-scenario --json --no-story", 1, PATH="/usr/bin:/bin"))
+
+
+def story_without_reruns(lab, script):
+    command = f"explain s.json5@{run(lab, script)['seed']} --allow-scenario --depth sentence --json"
+    return lab.report(lab.orrery(command, PATH="/usr/bin:/bin"))["story"]
 
 
 def test_a_story_tells_where_the_application_waits(lab):
-    story = run(lab, [DROP])["story"]
+    story = story_without_reruns(lab, [DROP])
     assert "n3 still has the connection" in story["cause"]["text"]
     assert any(re.match(r"n3 still waits .* to n1:7000", step["text"]) for step in story["happened"])
 
@@ -58,7 +63,7 @@ def test_a_story_tells_where_the_application_waits(lab):
 def test_a_story_suspects_the_name_that_the_application_did_not_follow(lab):
     script = [{"at": "2s", "for": "6s", "do": "process-pause", "node": "n3"},
               {"at": "3s", "do": "name-move", "node": "n2"}]
-    cause = run(lab, script)["story"]["cause"]["text"]
+    cause = story_without_reruns(lab, script)["cause"]["text"]
     assert re.match(r"F\d, the name-move .* n3 goes on using the connection to n1", cause)
 
 

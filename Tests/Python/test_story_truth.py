@@ -465,8 +465,7 @@ CLAIMS = [
     ("again after that connection has ended", "app reports the error", "app reconnects, and reports the error"),
     # ClientConduct
     ("never renews its subscription", "client reconnects", "client subscribes again"),
-    ("runs, but no longer listens", "store stops listening", "store is down for a while",
-     "store listens again", "a fault refuses connections"),
+    ("runs, but the last connections to its port", "store stops listening", "store is down for a while"),
     ("never tries to connect again", "client gives up", "client reconnects", "store is down for a while"),
     (" in vain", "store is down for a while", "connections are accepted, but not answered"),
     ("without a successful reply", "connections are accepted, but not answered", "client reconnects"),
@@ -661,6 +660,11 @@ def test_every_mechanism_and_every_reason_has_a_row():
 def test_of_two_faults_that_could_undo_a_request_none_is_called_the_first(told):
     text = told("two crashes follow the order", False)["cause"]["text"]
     assert text.count("could undo") == 2 and "first" not in text
+
+
+@pytest.mark.parametrize("run", ["store listens again", "a fault refuses connections"])
+def test_refusals_are_not_taken_for_a_port_that_stays_closed(told, run):
+    assert has(told(run), "ECONNREFUSED") and not has(told(run), "listens"), prose(told(run))
 
 
 def test_a_value_that_is_safely_on_disk_is_not_said_to_lack_durability(told):

@@ -97,7 +97,7 @@ struct ClientConduct: Mechanism {
       ] + greetings)
   }
 
-  /// The observation that a running server has stopped listening on a port that it once served.
+  /// The observation that a running server refuses the last connections to a port that it once served.
   private func closedPort(of node: Int) -> Story.Link? {
     guard let state = run.capture.states.last(where: { $0.node == node && $0.moment < end }),
       state.state == .ready
@@ -111,7 +111,7 @@ struct ClientConduct: Mechanism {
         )
       else { continue }
       let refused: [Moment] = flows[served...].filter {
-        $0.history.end?.error == Self.connectionRefused && $0.history.strikes.isEmpty
+        $0.history.end?.error == Self.connectionRefused
       }.map(
         \.history.opened
       )
@@ -120,7 +120,7 @@ struct ClientConduct: Mechanism {
         continue
       }
       return link(
-        "\(NodeID(node)) runs, but no longer listens on port \(flows[0].key.ports[1]): connections to it get "
+        "\(NodeID(node)) runs, but the last connections to its port \(flows[0].key.ports[1]) get "
           + "ECONNREFUSED\(story.repeats(refused))")
     }
     return nil
