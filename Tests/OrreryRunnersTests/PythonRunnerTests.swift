@@ -43,6 +43,25 @@ struct PythonRunnerTests {
     = 4 failed, 4 passed, 3 skipped, 1 xfailed, 2 errors, 2 subtests passed, 2 rerun in 0.09s =
     """
 
+  @Test func `the place of a warning is not that of a failure`() {
+    let log = """
+      a.py::bad FAILED
+      === FAILURES ===
+      ___ bad ___
+      E   Failed: DID NOT RAISE
+      a.py:118: Failed
+      === warnings summary ===
+      src/database.py:11
+      === short test summary info ===
+      FAILED a.py::bad - Failed: DID NOT RAISE
+      = 1 failed in 0.09s =
+      """
+    #expect(
+      SuiteOutcome(reading: log).failures.map(\.test.message) == [
+        "Failed: DID NOT RAISE (a.py:118)"
+      ])
+  }
+
   @Test func `pytest gives each test one outcome, although it counts reports`() {
     let outcome = SuiteOutcome(reading: Self.verbose)
     #expect(

@@ -96,6 +96,8 @@ def application(name, recovery, *script, store=STORE, **more):
     define(name, {"store": store, "app": app}, test, *script, **more)
 
 
+application("app logs numbered attempts", 'return [(print("ERROR try", n, flush=True), time.sleep(0.1)) for n in (1, 2, 3)] and b"ERR"',
+            RESET)
 AGAIN = 'return connect() or ask("RPUSH", "charges", value.decode()) and b"LATE"'
 application("app repeats a write", AGAIN, lost_reply("RPUSH"))
 application("app repeats a write that never arrived", AGAIN, DROP)
@@ -104,6 +106,7 @@ application("app repeats a write that was refused", AGAIN, lost_reply("RPUSH"),
 application("app repeats a write that a crash cut short", "time.sleep(2); " + AGAIN,
             fault("crash", "store", "2600ms", "100ms"), store=storing("time.sleep(0.2), items.append(value)"))
 application("app swallows the error", 'return b"DONE"', RESET)
+application("app names the error in a good reply", 'return b"there was an error"', RESET)
 application("app reports the error", 'return b"ERR store"', RESET)
 application("app reconnects, and reports the error", 'return connect() or b"ERR store"', RESET)
 application("app repeats a write at another replica", changed(AGAIN, "connect()", "connect('n2')"),
@@ -461,7 +464,8 @@ CLAIMS = [
     ("its write has taken effect", "app repeats a write", "app repeats a write that never arrived",
      "app repeats a write that was refused", "app repeats a write that a crash cut short"),
     ("answers without an error, although", "app swallows the error", "app reports the error",
-     "app repeats a write that never arrived", "app repeats a write at another replica"),
+     "app repeats a write that never arrived", "app repeats a write at another replica",
+     "app names the error in a good reply"),
     ("again after that connection has ended", "app reports the error", "app reconnects, and reports the error"),
     # ClientConduct
     ("never renews its subscription", "client reconnects", "client subscribes again"),
@@ -665,6 +669,10 @@ def test_of_two_faults_that_could_undo_a_request_none_is_called_the_first(told):
 @pytest.mark.parametrize("run", ["store listens again", "a fault refuses connections"])
 def test_refusals_are_not_taken_for_a_port_that_stays_closed(told, run):
     assert has(told(run), "ECONNREFUSED") and not has(told(run), "listens"), prose(told(run))
+
+
+def test_lines_that_differ_in_their_numbers_are_not_called_repeats(told):
+    assert has(told("app logs numbered attempts"), "(3 such lines"), prose(told("app logs numbered attempts"))
 
 
 def test_a_value_that_is_safely_on_disk_is_not_said_to_lack_durability(told):

@@ -64,7 +64,7 @@ package struct TestAssertion {
   private(set) var error: String?
 
   /// The message followed by the location.
-  var text: String { message + (location.map { " (\($0))" } ?? "") }
+  var text: String { message.replacing(" \t", with: " ") + (location.map { " (\($0))" } ?? "") }
 
   /// Copies to a failed test this failure's short error, its message, and whether a setup or a teardown has failed.
   func describe(_ test: inout FailedTest) {
@@ -113,7 +113,9 @@ package struct TestAssertion {
   }
 
   private init(message text: String, in section: [String], hiding secrets: Secrets) {
-    let locations: [String] = section.compactMap(Self.location).map { secrets.masking($0) }
+    let locations: [String] = section.prefix { !Pytest.endsReportsOfFailures($0) }.compactMap(
+      Self.location
+    ).map { secrets.masking($0) }
     // Python lists the innermost frame last, and other languages list it first.
     location = locations.last?.has(".py:") == true ? locations.last : locations.first
     message = secrets.masking(text).clipped(to: Self.longestMessage)

@@ -37,6 +37,12 @@ extension ServerStory {
     )
   }
 
+  /// How often a line comes; lines of one shape may differ in their numbers.
+  private func repeats(of alike: [Line]) -> String {
+    let isSame: Bool = alike.allSatisfy { $0.message == alike[0].message }
+    return repeats(alike.map(\.moment), as: isSame ? "times" : "such lines")
+  }
+
   /// The timeline entries for the two lines that violate an invariant.
   var statementSteps: [Step] { failure.contradictingLines.map { step($0) } }
 
@@ -118,7 +124,7 @@ extension ServerStory {
     return chosen.prefix(Self.mostErrors).map { line in
       let shape: String = line.shape
       let alike: [Line] = zip(all, shapes).filter { $1 == shape && since <= $0.moment }.map(\.0)
-      return step(line, ending: repeats(alike.map(\.moment)))
+      return step(line, ending: repeats(of: alike))
     }
   }
 
@@ -138,7 +144,7 @@ extension ServerStory {
       onset <= alike[0].moment && alike.contains { $0.moment.event != alike[0].moment.event }
         && !alike.contains { quoted.contains($0.moment) }
     }
-    .map { step($0[0], ending: repeats($0.map(\.moment))) }
+    .map { step($0[0], ending: repeats(of: $0)) }
   }
 
   /// The distinct errors logged soon after the main suspected fault, by the failing nodes and the nodes that it

@@ -34,17 +34,9 @@ extension ServicesImport {
         if service.hasImage { containers.append(service) }
         continue
       }
-      guard let obstacle = add(unbuilt: service, builtBy: builder, among: kept) else {
-        containers.append(service)
-        continue
+      if let obstacle = add(unbuilt: service, builtBy: builder, among: kept) {
+        try leaveOut(&service, for: obstacle, isChosen: chosen.contains(service.name))
       }
-      let words: String = "no image of it is built, and \(obstacle.words)"
-      guard !chosen.contains(service.name) else {
-        throw caller.failure(
-          "cannot start \(service.name): \(words)", "run docker compose build \(service.name)")
-      }
-      caller.note("not started: \(service.name), since \(words)")
-      service.omissions = ["the whole service"]
       containers.append(service)
     }
     kept.removeAll { !roleNames.contains($0.role) }
@@ -54,6 +46,18 @@ extension ServicesImport {
       ("hostnames", ComposeScenario.replicaNames(of: kept)),
     ]
     options = options.filled(with: further.filter { !$1.children.isEmpty })
+  }
+
+  private func leaveOut(
+    _ service: inout ComposeService, for obstacle: UnbuiltService.Obstacle, isChosen: Bool
+  ) throws(CommandFailure) {
+    let words: String = "no image of it is built, and \(obstacle.words)"
+    guard !isChosen else {
+      throw caller.failure(
+        "cannot start \(service.name): \(words)", "run docker compose build \(service.name)")
+    }
+    caller.note("not started: \(service.name), since \(words)")
+    service.omissions = ["the whole service"]
   }
 
   /// Leaves out the tests and the dashboards, and puts the servers first that wait for no other service.

@@ -1,3 +1,4 @@
+import Text
 import Determinism
 import OrreryCapture
 import ProtocolKit
@@ -67,7 +68,8 @@ struct ApplicationConduct: Mechanism {
           && call.received.map { $0 <= exchange.moment } == true
           && call.reply.map { exchange.moment <= $0.sent } == true
       }),
-      let answer = call.reply, !answer.isError, answer.sent <= story.end,
+      let answer = call.reply, !answer.isError, !answer.text.lowercased().has("error"),
+      answer.sent <= story.end,
       !run.requests[node].contains(where: {
         run.role(of: $0.recipient) == run.role(of: exchange.flow.key.server)
           && exchange.moment < $0.sent && $0.sent < answer.sent && $0.reply?.received != nil

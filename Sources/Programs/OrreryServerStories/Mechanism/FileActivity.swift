@@ -46,7 +46,8 @@ struct FileActivity {
   /// Adds the next operation to this activity if it continues it, and returns whether it did.
   private mutating func absorb(_ next: Operation) -> Bool {
     let last: Operation = operations[operations.count - 1]
-    guard next.name == last.name else { return false }
+    let isAfterLoss: Bool = last.loss.map { $0.moment < next.moment } == true
+    guard next.name == last.name, !isAfterLoss else { return false }
     switch (last.kind, next.kind) {
     case (.write, .sync), (.store, .sync): (syncs, endsWithSync) = (syncs + 1, true)
     case (.write(let old), .write(let new))

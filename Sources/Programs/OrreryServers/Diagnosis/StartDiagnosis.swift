@@ -137,7 +137,7 @@ extension [HostedNode] {
     for node in self where !node.isClient {
       let excerpt: ErrorExcerpt? = ErrorExcerpt(of: node.log.lines(ofStart: false))
       guard let excerpt, excerpt.severity >= .error else { continue }
-      return "\(node.id) had logged \"\(excerpt.headline)\""
+      return "\(node.id) logged \"\(excerpt.headline)\" in this run"
     }
     return nil
   }

@@ -105,16 +105,7 @@ struct ServerProgram: Hashable, Sendable {
       }
       user = try section.optional("user")?.userName() ?? user
     }
-    environment = try section.optional("env")?.variables(isForImage: image != nil) ?? []
-    environment.removeAll { Self.assertionVariables.contains($0.name) }
-    environmentFiles = try section.optional("env_file")?.words() ?? []
-    if image == nil, !environmentFiles.isEmpty, !hasWorkspace {
-      throw try section.required("env_file").failure(
-        "env_file needs an image, or a server's workspace", hint: "use env or inherit")
-    }
-    inherited = try section.optional("inherit")?.list { (name) throws(ScenarioError) in
-      try name.inheritedName()
-    }
+    try readVariables(in: &section, hasWorkspace: hasWorkspace)
     try section.optional("disk")?.addFolders(to: &layout)
     try section.readMounts(into: &layout)
     try section.readMachine(into: &layout)
@@ -131,6 +122,21 @@ struct ServerProgram: Hashable, Sendable {
     guard let own, image != nil else { return }
     (image, command, user, layout) = (nil, own, "orrery", NodeLayout())
     (environment, environmentFiles, inherited, secretFiles) = ([], [], nil, [])
+  }
+
+  private mutating func readVariables(in section: inout StrictObject, hasWorkspace: Bool)
+    throws(ScenarioError)
+  {
+    environment = try section.optional("env")?.variables(isForImage: image != nil) ?? []
+    environment.removeAll { Self.assertionVariables.contains($0.name) }
+    environmentFiles = try section.optional("env_file")?.words() ?? []
+    if image == nil, !environmentFiles.isEmpty, !hasWorkspace {
+      throw try section.required("env_file").failure(
+        "env_file needs an image, or a server's workspace", hint: "use env or inherit")
+    }
+    inherited = try section.optional("inherit")?.list { (name) throws(ScenarioError) in
+      try name.inheritedName()
+    }
   }
 
   init(ofServer section: inout StrictObject, on nodes: [NodeID], after roles: [String])

@@ -47,12 +47,7 @@ struct TestCommand {
         inScenarioAt: scenario.write(), seed: Self.calmSeed, isBuilt: prepared.isBuilt)
       variations.select(tests.map(\.selector))
     }
-    if let preset = context.arguments[.faults] {
-      scenario.vary(by: .object(of: []))
-      let calm: CalmSuite = try CalmSuite(of: scenario, seed: Self.calmSeed, in: context)
-      scenario.addFaults(of: preset, lasting: calm.length)
-      scenario.judgeAsOrdinary(by: calm.section)
-    }
+    if let preset = context.arguments[.faults] { try addFaults(of: preset, to: &scenario) }
     // The faults are placed before this, so that a replay with fewer variations has the same ones.
     scenario.vary(by: variations.section(from: date))
     let path: String = try scenario.write()
@@ -64,6 +59,15 @@ struct TestCommand {
     }
     guard let seed = context.arguments[.replay] else { return try campaign.run(scenarioAt: path) }
     return try TestReplay(context).run(seed, ofScenarioAt: path)
+  }
+
+  /// Runs the tests without faults first, to fit the faults to them.
+  private func addFaults(of preset: String, to scenario: inout TestScenario) throws(CommandFailure)
+  {
+    scenario.vary(by: .object(of: []))
+    let calm: CalmSuite = try CalmSuite(of: scenario, seed: Self.calmSeed, in: context)
+    scenario.addFaults(of: preset, lasting: calm.length)
+    scenario.judgeAsOrdinary(by: calm.section)
   }
 
   private func refuseContradictions() throws(CommandFailure) {

@@ -7,11 +7,7 @@ extension CauseSearch {
   private static let passingSeeds: Int = 3
 
   mutating func causeOnUsualMachine() -> FailureCause {
-    guard !isSeededFromClock else {
-      return described(
-        "the last digits of the time, as with random numbers that are seeded from the clock",
-        as: [Variation.randomBytes.rawValue])
-    }
+    guard !isSeededFromClock else { return seedingFromClock }
     let passes: [Trial] = passing.map(lab.trial)
     // Anything may mend a race by chance, so a variation counts only if every passing run has had it.
     let common: [Variation] = Variation.allCases.filter { variation in
@@ -47,6 +43,12 @@ extension CauseSearch {
     }
     selectTest()
     return cause(mendedBy: other)
+  }
+
+  private var seedingFromClock: FailureCause {
+    described(
+      "the last digits of the time, as with random numbers that are seeded from the clock",
+      as: [Variation.randomBytes.rawValue])
   }
 
   private func cause(mendedBy other: Trial) -> FailureCause {
