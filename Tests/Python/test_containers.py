@@ -152,7 +152,8 @@ def test_a_job_may_end_at_any_time_and_a_server_may_not(lab, server, settings, c
 def test_a_finished_job_is_not_listed_as_exempt(lab):
     lab.image()
     convert(lab, db=service("exec httpd -f -h /etc"), migrate=service("true"),
-            test=service("sleep 3; wget -qO- db/group || true", depends_on={"migrate": {"condition": "service_completed_successfully"}}))
+            test=service("sleep 3; wget -qO- db/group || true",
+                         depends_on={"migrate": {"condition": "service_completed_successfully"}}))
     summary = lab.report(lab.orrery("fuzz compose.json5 --allow-scenario --seed 1 --runs 2 --jobs 1 --json"))
     assert "db" in json.dumps(summary["faults_by_role"]) and "migrate" not in json.dumps(summary.get("exempt_roles"))
 

@@ -38,7 +38,8 @@ def scenario(lab, script, programs=None, test=SUITE):
 def unchecked_story(lab):
     """The story that the ranking alone gives, without reruns."""
     seed = lab.report(lab.orrery("run s.json5 --allow-scenario --json --no-story", 1, PATH="/usr/bin:/bin"))["seed"]
-    return lab.report(lab.orrery(f"explain s.json5@{seed} --allow-scenario --depth sentence --json", PATH="/usr/bin:/bin"))["story"]
+    command = f"explain s.json5@{seed} --allow-scenario --depth sentence --json"
+    return lab.report(lab.orrery(command, PATH="/usr/bin:/bin"))["story"]
 
 
 def suspicion_ms(story):

@@ -96,8 +96,8 @@ def application(name, recovery, *script, store=STORE, **more):
     define(name, {"store": store, "app": app}, test, *script, **more)
 
 
-application("app logs numbered attempts", 'return [(print("ERROR try", n, flush=True), time.sleep(0.1)) for n in (1, 2, 3)] and b"ERR"',
-            RESET)
+application("app logs numbered attempts",
+            'return [(print("ERROR try", n, flush=True), time.sleep(0.1)) for n in (1, 2, 3)] and b"ERR"', RESET)
 AGAIN = 'return connect() or ask("RPUSH", "charges", value.decode()) and b"LATE"'
 application("app repeats a write", AGAIN, lost_reply("RPUSH"))
 application("app repeats a write that never arrived", AGAIN, DROP)

@@ -1,4 +1,4 @@
-"""`orrery test --with compose.yaml --faults production`, on a shop whose image is not built and whose tests are ordinary."""
+"""`orrery test --with compose.yaml --faults production`, on a shop with ordinary tests and no built image."""
 import os
 import re
 
@@ -135,7 +135,8 @@ def test_a_service_without_a_program_is_left_out_unless_it_is_named(shop):
 
 
 @pytest.mark.parametrize("worker, code", [
-    ("", 0), ("  worker: {build: ., command: [python3, -Sc, pass], depends_on: {web: {condition: service_healthy}}}", 1)])
+    ("", 0),
+    ("  worker: {build: ., command: [python3, -Sc, pass], depends_on: {web: {condition: service_healthy}}}", 1)])
 def test_a_health_check_stops_the_boot_only_if_something_awaits_it(shop, worker, code):
     check = '    healthcheck: {test: [CMD, python3, -Sc, "exit(1)"], interval: 5s}\n    ports:'
     shop.write("compose.yaml", COMPOSE.replace("    ports:", check) + worker)
@@ -249,7 +250,8 @@ raise SystemExit(bool(error))
 
 
 def test_the_scenario_holds_no_value_that_an_inline_dockerfile_refers_to(shop):
-    inline = 'build: {dockerfile_inline: "FROM python:3\\nENV TOKEN=${TOKEN}"}\n    command: [python3, -Sc, "import time; time.sleep(99)"]'
+    inline = 'build: {dockerfile_inline: "FROM python:3\\nENV TOKEN=${TOKEN}"}\n' \
+             '    command: [python3, -Sc, "import time; time.sleep(99)"]'
     shop.write("compose.yaml", f'services:\n  store: {{image: "redis:7"}}\n  web:\n    {inline}')
     output = shop.orrery("test --with compose.yaml --runs 1 -- python3 -Sc pass", TOKEN="s3cr3t-value")
     assert "dockerfile_inline, which uses variables" in output
@@ -260,11 +262,13 @@ def test_the_scenario_holds_no_value_that_an_inline_dockerfile_refers_to(shop):
 @pytest.mark.parametrize("start, call", [
     ("CMD ./api", "backend build -tags prod ./cmd/api"), ('CMD ["/out/worker"]', "backend build ./cmd/worker")])
 def test_a_go_service_is_compiled_from_the_build_that_makes_its_program(shop, start, call):
-    shop.write("tools/go", f'#!/bin/sh\n/bin/mkdir -p "${{3%/*}}"\nprintf "#!/bin/sh\\nexec /bin/sleep 99" >"$3"; /bin/chmod +x "$3"; verb=$1; shift 3\n'
+    shop.write("tools/go", '#!/bin/sh\n/bin/mkdir -p "${3%/*}"\nprintf "#!/bin/sh\\nexec /bin/sleep 99" >"$3"\n'
+                           '/bin/chmod +x "$3"; verb=$1; shift 3\n'
                            f'echo "$(/usr/bin/basename "$(pwd)") $verb $*" >{shop.folder}/calls')
     shop.write("backend/api", "#!/bin/sh\necho stale; exit 1")
     shop.write("Dockerfile", "FROM golang\nWORKDIR /src\nCOPY backend/ .\n"
-                             f"RUN go build -tags=prod -o api ./cmd/api && go build -o /out/worker ./cmd/worker\n{start}")
+                             "RUN go build -tags=prod -o api ./cmd/api && go build -o /out/worker ./cmd/worker\n"
+                             + start)
     shop.write("compose.yaml", "services: {web: {build: .}}")
     shop.orrery("test --with compose.yaml --runs 1 -- python3 -Sc pass")
     assert (shop.folder / "calls").read_text().strip() == call
@@ -273,8 +277,8 @@ def test_a_go_service_is_compiled_from_the_build_that_makes_its_program(shop, st
 @pytest.mark.slow
 def test_a_status_of_a_call_that_got_no_reply_is_no_wrong_answer(shop):
     lenient = "def call(*words, call=call):\n    try: return call(*words)\n    except (OSError, ValueError): return 0\n"
-    shop.write("test_shop.py", SUITE.replace("def count(", lenient + "def count(").replace('    call("POST", key)\n', "")
-               .replace('call("GET", key), 1', 'call("POST", key), 1'))
+    suite = SUITE.replace('    call("POST", key)\n', "").replace('call("GET", key), 1', 'call("POST", key), 1')
+    shop.write("test_shop.py", suite.replace("def count(", lenient + "def count("))
     assert "0 != 1, under" in run(shop, f"{FAULTS} --seed 1 --runs 4", 0, tests=12)
 
 
@@ -289,10 +293,12 @@ def test_a_hang_is_a_finding_although_the_runner_has_a_timer(shop):
 @pytest.mark.skipif(not os.path.exists("/usr/sbin/nginx"), reason="nginx is not installed")
 def test_a_gateway_runs_on_the_installed_nginx(shop):
     shop.write("site.conf", "server { listen 80; location / { proxy_pass http://web; } }")
-    gateway = '  gateway: {image: nginx, ports: ["8000:80"], depends_on: [web], volumes: ["./site.conf:/etc/nginx/conf.d/default.conf"]}'
+    gateway = '  gateway: {image: nginx, ports: ["8000:80"], depends_on: [web], ' \
+              'volumes: ["./site.conf:/etc/nginx/conf.d/default.conf"]}'
     shop.write("compose.yaml", COMPOSE.replace('ports: ["8000:80"]', 'ports: ["8001:80"]') + gateway)
     shop.write("test_shop.py", SUITE.replace('split("\\n\\n")', 'split("\\n\\n", 1)'))
-    shop.write("app/web.py", WEB.replace("(line.split() for line in islice(peer.makefile(), 2))", "peer.recv(999).decode().split()[:3], 0"))
+    first_lines = "(line.split() for line in islice(peer.makefile(), 2))"
+    shop.write("app/web.py", WEB.replace(first_lines, "peer.recv(999).decode().split()[:3], 0"))
     output = run(shop, "--seed 1 --runs 1", 0, tests=2)
     assert "using the installed nginx" in output and "2 passed" in output and "no test connected" not in output
 

@@ -44,8 +44,8 @@ struct Failure {
   /// The requests and connections of the failing nodes that went wrong in the period leading up to the failure, in
   /// order.
   private(set) var failedExchanges: [FailedExchange] = []
-  /// For a failed test or a liveness failure of clients, the servers that have failed their requests, and those behind them; the deepest
-  /// come first.
+  /// For a failed test or a liveness failure of clients, the servers that have failed their requests,
+  /// and those behind them; the deepest come first.
   private(set) var serversBehind: [Int] = []
   /// The requests and connections of those servers that went wrong, the deepest first.
   private(set) var exchangesBehind: [FailedExchange] = []

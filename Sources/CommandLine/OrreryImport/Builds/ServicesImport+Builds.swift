@@ -36,7 +36,8 @@ extension ServicesImport {
     let command: String = unbuilt.written.flatMap { $0.split(whereSeparator: \.isWhitespace) }
       .joined(separator: " ").replacing("$$", with: "$")
     caller.note(
-      "no image of \(service.name) is built; running its command from \(folder == "." ? "the working folder" : folder), "
+      "no image of \(service.name) is built; "
+        + "running its command from \(folder == "." ? "the working folder" : folder), "
         + "with your own runtime: \(command)"
     )
     let lost: [String] =

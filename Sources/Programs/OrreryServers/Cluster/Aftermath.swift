@@ -8,7 +8,7 @@ import Simulation
 final class Aftermath {
   /// TCP's longest pause between two retransmissions, and a usual cap of exponential backoff.
   static let longest: Nanoseconds = .seconds(120)
-  /// By then the keep-alive of the usual runtimes and servers has probed an idle connection; Go's does after 15 or 30 s.
+  /// By then the keep-alive of the usual runtimes and servers has probed an idle connection; Go's takes 15 or 30 s.
   static let usualKeepAlive: Nanoseconds = .seconds(60)
   /// Up to this length of an outage TCP retransmits within 26 s, which the usual deadlines cover.
   private static let shortOutage: Nanoseconds = .seconds(50)

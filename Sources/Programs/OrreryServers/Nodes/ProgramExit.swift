@@ -34,7 +34,8 @@ struct ProgramExit {
     if node.program.layout.workspace == nil, let cause = mistakes.cause(of: end) { return [cause] }
     if !isSuccess, cluster.isBooting, node.program.serverWorkspace != nil {
       return [
-        "it runs from your working folder, with your own runtime; to leave it out, name the other services, as in --with FILE:db,cache"
+        "it runs from your working folder, with your own runtime; "
+          + "to leave it out, name the other services, as in --with FILE:db,cache"
       ]
     }
     if isSuccess, node.program.isLikeContainer, !node.program.readiness.isServer {

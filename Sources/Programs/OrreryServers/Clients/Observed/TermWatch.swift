@@ -43,7 +43,8 @@ final class TermWatch {
       || cluster.nodes.contains(where: hasPaused)
       || cluster.options.hasLossyLinks
     let detail: String =
-      "took office with the token \(token) at \((now - Instant.start).rounded), although \(holder) had already used \(newer)"
+      "took office with the token \(token) at \((now - Instant.start).rounded), "
+      + "although \(holder) had already used \(newer)"
       + (isDelayed ? "; a fault may have held up the reply that elected it" : "")
     warnings.append(
       (

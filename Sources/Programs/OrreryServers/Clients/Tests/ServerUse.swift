@@ -39,9 +39,8 @@ struct ServerUse {
     var used: [Int] = cluster.servers.filter { isUsed[$0.id.denseIndex] }.map(\.role)
     // Tests use the servers behind a service or a gateway through that; roles come after those that they need.
     for node in cluster.servers.reversed() where used.contains(node.role) {
-      used += (node.program.after + node.program.afterStart).flatMap(cluster.options.cluster.nodes(of:)).map {
-        cluster[$0].role
-      }
+      let needed: [String] = node.program.after + node.program.afterStart
+      used += needed.flatMap(cluster.options.cluster.nodes(of:)).map { cluster[$0].role }
     }
     let unused: [String] = servers.filter { !used.contains($0.role) }.map {
       cluster.options.cluster.roles[$0.role].name
