@@ -30,7 +30,7 @@ def candidate():
     server.settimeout(0.5)
     token, backoff = 0, 1
     time.sleep(int(os.environ["ORRERY_INDEX"]))
-    if flaw == "starts-late" and os.environ["ORRERY_INDEX"] == "0":
+    if flaw == "starts-late" and os.environ["ORRERY_NODE"] == "n2":
         server.sendto(b"?", ("leases", 7000))
         won = int(server.recv(9))
         time.sleep(5)

@@ -1,4 +1,3 @@
-import Text
 import Determinism
 import OrreryCapture
 import ProtocolKit
@@ -68,7 +67,7 @@ struct ApplicationConduct: Mechanism {
           && call.received.map { $0 <= exchange.moment } == true
           && call.reply.map { exchange.moment <= $0.sent } == true
       }),
-      let answer = call.reply, !answer.isError, !answer.text.lowercased().has("error"),
+      let answer = call.reply, !answer.isError, !answer.text.lowercased().contains("error"),
       answer.sent <= story.end,
       !run.requests[node].contains(where: {
         run.role(of: $0.recipient) == run.role(of: exchange.flow.key.server)

@@ -34,17 +34,32 @@ extension CauseSearch {
       "it runs after " + Self.list(polluters), dependingOn: polluters, natively: polluters + [test])
   }
 
+  /// As `causeInOrder`, for a failure in the usual order that the order of `passing` mends.
+  mutating func causeInUsualOrder(mendedBy passing: Trial) -> FailureCause? {
+    guard let test, canSelect else { return nil }
+    var alone: Trial = passing
+    alone.choice.tests = [test.selector]
+    guard attempt({ $0.choice.tests = [test.selector] }), shows(alone) == false else {
+      return causeInOrder()
+    }
+    return seedingWithOrder(of: test)
+  }
+
+  /// The cause of a test whose outcome depends on the order's seed even alone, where it has no order.
+  private func seedingWithOrder(of test: TestName) -> FailureCause {
+    var cause: FailureCause = described(
+      "random numbers, which the runner seeds together with its order",
+      as: [Variation.randomBytes.rawValue])
+    cause.nativeCommand = nativeCommand(running: [test])
+    return cause
+  }
+
   /// Looks in the usual order for the test that sets up what the failed one needs.
   private mutating func causeOfFailureAlone(_ test: TestName) -> FailureCause {
     if !attempt({ $0.choice.varied.removeAll(where: \.changesEarlierTests) }),
       !lab.reruns.isExhausted, !trial.choice.varied.contains(.focus)
     {
-      // One test alone has no order.
-      var cause: FailureCause = described(
-        "random numbers, which the runner seeds together with its order",
-        as: [Variation.randomBytes.rawValue])
-      cause.nativeCommand = nativeCommand(running: [test])
-      return cause
+      return seedingWithOrder(of: test)
     }
     var usual: Trial = trial
     usual.choice.varied.removeAll(where: \.changesEarlierTests)

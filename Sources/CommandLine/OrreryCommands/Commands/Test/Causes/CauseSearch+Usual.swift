@@ -38,7 +38,7 @@ extension CauseSearch {
     }
     guard !lab.reruns.isExhausted else { return unknown }
     other.choice.varied = mending
-    if mending == [.order], let cause = causeInOrder() {
+    if mending == [.order], let cause = causeInUsualOrder(mendedBy: other) {
       return cause
     }
     selectTest()
