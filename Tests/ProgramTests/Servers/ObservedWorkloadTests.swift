@@ -49,7 +49,10 @@ import Testing
   }
 
   @Test(arguments: [
-    (#"{ at: "12s", for: "1s", do: "crash", node: "n2" }"#, "takes office with a stale token"),
+    (
+      #"{ at: "12s", for: "1s", do: "crash", node: "n2" }"#,
+      "candidate takes office with a stale token"
+    ),
     (#"{ at: "2s", for: "3s", do: "pause", node: "n2" }"#, "ok"),
   ])
   func `only a pause excuses taking office with a stale token`(script: String, kind: String) throws
