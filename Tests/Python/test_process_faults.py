@@ -98,14 +98,17 @@ def resume():
     connection.setsockopt(_socket.SOL_SOCKET, _socket.SO_KEEPALIVE, 1)""" + PEER, fault(kind, 1, 8), code=code)
 
 
-@pytest.mark.parametrize("silence, code", [(30, 0), (200, 1)])
+@pytest.mark.parametrize("peer, silence, code", [
+    ("held = connect()", 30, 0), ("held = connect()", 200, 1), ("connect().close()", 30, 1)])
 @pytest.mark.slow
-def test_a_server_that_has_lost_power_gets_the_time_of_a_keep_alive(lab, silence, code):
+def test_a_half_open_connection_gives_its_server_the_time_of_a_keep_alive(lab, peer, silence, code):
     text = f"""
 if os.path.exists("life"): time.sleep({silence})
 open("life", "w").close(); os.sync()
 kept = listen(); time.sleep(999)"""
-    run(lab, server(lab, text), driver(lab, "def work(): return True"), fault("power-loss", 1, 1), chaos=3, code=code)
+    other = {"command": python(lab, "p.py", f"{peer}; time.sleep(999)"), "after": "app"}
+    programs = {**server(lab, text), "peer": other}
+    run(lab, programs, driver(lab, "def work(): return True"), fault("power-loss", 1, 1), chaos=3, code=code)
 
 
 @pytest.mark.parametrize("kind, length", [("process-pause", 4), ("process-pause", 9), ("pause", 4)])

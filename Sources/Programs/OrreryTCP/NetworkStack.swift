@@ -75,6 +75,14 @@ package final class NetworkStack {
   /// For a socket without a port, which `changes` does not look at.
   func noteChange() { retiredChanges += 1 }
 
+  /// Whether a program has an open connection to the node of `other`, of which that node knows nothing.
+  package func hasHalfOpenConnection(to other: NetworkStack) -> Bool {
+    connections.contains { own in
+      own.state == .established && !own.isOrphan && own.remote.node == other.place
+        && !other.connections.contains { $0.token == own.token && $0.remote == own.local }
+    }
+  }
+
   package func isListening(on port: UInt16) -> Bool {
     sockets.contains {
       $0.local.port == port && $0.options.instance == instance

@@ -101,14 +101,17 @@ final class Cluster {
     max(.zero, max(endOfStops, aftermath.end) - options.end) + keepAliveTime
   }
 
-  /// Gives a server that has lost power more time, if it is still late shortly before its deadline.
+  /// Extends the deadline of a late server that has lost power, by the time for which a peer has not noticed that.
   ///
   /// A peer that was waiting for it learns of the loss only by its keep-alive, and may do nothing for it until then.
   func allowForKeepAlive(at now: LocalTime) {
+    guard let late = lateServer, late.hasLostPower else { return }
+    let peers: [Int] = servers.filter { $0 !== late }.map(\.id.denseIndex)
+    if late.host.hasHalfOpenConnection(from: peers) { late.lastHalfOpen = now }
     guard now + NodeTimer.pollInterval * 2 - options.end >= options.patience + overrun,
-      lateServer?.hasLostPower == true
+      let last = late.lastHalfOpen
     else { return }
-    keepAliveTime = Aftermath.usualKeepAlive
+    keepAliveTime = max(keepAliveTime, min(last - options.end, Aftermath.usualKeepAlive))
   }
 
   var hasAlerts: Bool { !alerted.isEmpty }

@@ -60,6 +60,8 @@ final class HostedNode {
   /// Whether it has failed for good.
   var isGone: Bool = false
   var hasLostPower: Bool = false
+  /// When, after the quiet phase, a peer was last seen to have a connection that this node has forgotten.
+  var lastHalfOpen: LocalTime?
   /// How its last program ended by itself, and how many in a row did so before they were ready.
   private var lastExit: (end: ProgramFailure, failedStarts: Int)?
   /// The usual mistake behind the last of those failed starts, as a clause.

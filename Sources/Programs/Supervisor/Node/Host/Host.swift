@@ -208,6 +208,10 @@ final class Host: ServerHost {
 
   func isListening(on port: UInt16) -> Bool { stack.isListening(on: port) }
 
+  func hasHalfOpenConnection(from peers: [Int]) -> Bool {
+    peers.contains { commons?[$0]?.stack.hasHalfOpenConnection(to: stack) == true }
+  }
+
   func run(at now: RawInstant, wallClock: RawInstant) -> HostStep {
     var (step, syncsBefore) = (HostStep(), syncs.count)
     let wallClock: RawInstant = wallClock + wallStep

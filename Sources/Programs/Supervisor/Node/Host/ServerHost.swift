@@ -162,6 +162,8 @@ package protocol ServerHost: NetworkFaultTarget {
   func finishSyncs(through number: Int)
   func run(at now: RawInstant, wallClock: RawInstant) -> HostStep
   func isListening(on port: UInt16) -> Bool
+  /// Whether one of some other nodes still has a connection that this one has forgotten, as it does at a power loss.
+  func hasHalfOpenConnection(from peers: [Int]) -> Bool
 
   /// Simulates a power loss: kills the program, forgets its connections and undoes unsynced changes.
   ///

@@ -98,6 +98,9 @@ package struct TapedHost {
   package func kill(_ victim: ProcessSummary) { call(victim.identifier) { $0.kill(victim) } }
   package func begin(_ fault: ConnectionFault) { call(fault) { $0.begin(fault) } }
   package func end(_ fault: ConnectionFault) { call(fault) { $0.end(fault) } }
+  package func hasHalfOpenConnection(from peers: [Int]) -> Bool {
+    call(peers) { $0.hasHalfOpenConnection(from: peers) }
+  }
   package var holdsResponse: Bool { call { $0.holdsResponse } }
   package func releaseResponses() { call { $0.releaseResponses() } }
   package func begin(_ fault: NameFault) { call(fault) { $0.begin(fault) } }
