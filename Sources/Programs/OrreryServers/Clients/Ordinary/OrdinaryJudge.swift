@@ -3,7 +3,8 @@ import OrreryRunners
 import ProtocolKit
 import Text
 
-/// Decides which failures of ordinary tests are findings: wrong answers under faults, and any failure after the heal.
+/// Decides which failures of ordinary tests are findings: wrong answers under faults, and failures after the heal
+/// that data left by an interrupted test cannot explain.
 struct OrdinaryJudge {
   /// The statuses that tests expect; beside one of them, a 500 in a message is a status too.
   private static let expectedStatuses: [Substring] = [
@@ -94,11 +95,11 @@ struct OrdinaryJudge {
   }
 
   /// Whether faults account for a failure of a command that names no test, given the last error that it logged.
-  func excuses(lastError: String?) -> Bool {
-    guard let lastError, !suite.isOver, !suite.options.isStrict, let own = suite.episodes.last
+  func excuses(lastError: String) -> Bool {
+    guard !suite.isOver, !suite.options.isStrict, let own = suite.episodes.last
     else { return false }
     return own.followsFault
-      && (own.hasServerError || FailureKind(of: String(lastError.drop { $0 == "\"" })) == .error)
+      && (own.hasServerError || FailureKind(of: lastError) == .error)
   }
 
   /// Adds to a test's result the fault that it has met, and its expected error.

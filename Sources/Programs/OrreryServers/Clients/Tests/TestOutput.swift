@@ -37,8 +37,18 @@ struct TestOutput {
   /// Notes that the program has been asked for a traceback, which the following lines are.
   mutating func expectTraceback() { linesOfTraceback = 0 }
 
-  /// The words of the program's last error without their values, and where it was raised; nil if it logged none.
-  var lastError: String? {
+  /// An error in a program's log.
+  struct LoggedError: CustomStringConvertible {
+    /// Its words without their values.
+    let words: String
+    /// Where it was raised, if a traceback shows that.
+    let origin: String?
+
+    var description: String { "\"\(words)\"" + (origin.map { " in \($0)" } ?? "") }
+  }
+
+  /// The program's last error; nil if it logged none.
+  var lastError: LoggedError? {
     let tail: [String] = log.lines.suffix(Self.readLines).filter { !$0.trimmed.isEmpty }.map {
       secrets.masking($0)
     }
@@ -53,7 +63,7 @@ struct TestOutput {
       .joined(separator: " ")
     let start: Int = tail[..<index].lastIndex { $0.hasPrefix("Traceback (") } ?? index
     let origin: String? = headline == nil ? nil : Traceback(Array(tail[start...])).origin
-    return text.shape.map { "\"\($0)\"" + (origin.map { " in \($0)" } ?? "") }
+    return text.shape.map { LoggedError(words: $0, origin: origin) }
   }
 
   /// Whether a line names an uncaught error: the first of a stack trace, or the last of Python's.

@@ -41,7 +41,7 @@ final class TestProgram: TestClient {
     // A failure that is no finding still gives the runner its exit code.
     var isExplained: Bool = outcome.failures.count < failureCount
     if !exit.isSuccess, outcome.count == nil, let error = deadline.output.lastError,
-      suite?.judge.excuses(lastError: error) == true
+      suite?.judge.excuses(lastError: error.words) == true
     {
       isExplained = true
       node.waive("failed under faults with the error \(error), which they account for")
@@ -114,7 +114,7 @@ final class TestProgram: TestClient {
     if let test {
       return Symptom(kind: test.symptom, detail: "\(test.detail), and \(end)", facts: facts)
     }
-    facts.lastError = deadline.output.lastError
+    facts.lastError = deadline.output.lastError?.description
     let ending: String =
       end + (suite?.episodes.isOver == true ? " when it ran again after the heal" : "")
     let error: String = facts.lastError.map { " after \($0)" } ?? ""
