@@ -73,6 +73,14 @@ def count(self):
     self.assertEqual(call("GET", key), 1)
 Shop = type("Shop", (unittest.TestCase,), {f"test_{n:03}": count for n in range(int(os.environ["TESTS"]))})
 """
+STORE_SUITE = r"""
+import socket, unittest
+def ask(self):
+    with socket.create_connection(("store", 6379)) as link:
+        link.send(b"GET key\n")
+        self.assertEqual(int(link.recv(9)), 0)
+Shop = type("Shop", (unittest.TestCase,), {f"test_{n}": ask for n in range(6)})
+"""
 DOCKERFILE = """
 ARG HOME_OF_APP=/srv/shop
 FROM python:3 AS base
@@ -186,9 +194,18 @@ def test_late_tests_meet_as_many_faults_as_early_ones(shop):
 
 
 @pytest.mark.slow
-def test_a_test_that_cannot_run_twice_is_not_judged_after_the_heal(shop):
-    output = run(shop, f"{FAULTS} --seed 1 --runs 4", 0, tests=1, KEY="fixed")
-    assert "after the heal, since a second pass does not succeed even without faults" in output
+@pytest.mark.parametrize("options", ["--seed 1 --runs 4", "--seed 1 --runs 4 --json", "--replay 1"])
+def test_a_test_that_cannot_run_twice_is_no_pass(shop, options):
+    output = run(shop, f"{FAULTS} {options}", 2, tests=1, KEY="fixed")
+    assert re.search(r"recovery is not checked for \S*test_000", output)
+
+
+@pytest.mark.slow
+def test_a_service_that_is_left_out_is_no_pass_under_faults(shop):
+    shop.write("Dockerfile", 'FROM scratch AS production\nCMD ["unheard-of"]')
+    shop.write("test_shop.py", STORE_SUITE)
+    assert "the service web was not started" in run(shop, f"{FAULTS} --seed 1 --runs 4", 2)
+    shop.orrery(COMMAND.replace(".yaml", ".yaml:store").format(f"{FAULTS} --seed 1 --runs 4"), 0)
 
 
 @pytest.mark.parametrize("test, row", [

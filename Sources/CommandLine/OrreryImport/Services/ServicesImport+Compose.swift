@@ -48,7 +48,7 @@ extension ServicesImport {
     options = options.filled(with: further.filter { !$1.children.isEmpty })
   }
 
-  private func leaveOut(
+  private mutating func leaveOut(
     _ service: inout ComposeService, for obstacle: UnbuiltService.Obstacle, isChosen: Bool
   ) throws(CommandFailure) {
     let words: String = "no image of it is built, and \(obstacle.words)"
@@ -58,6 +58,7 @@ extension ServicesImport {
     }
     caller.note("not started: \(service.name), since \(words)")
     service.omissions = ["the whole service"]
+    unstartedServices.append(service.name)
   }
 
   /// Leaves out the tests and the dashboards, and puts the servers first that wait for no other service.

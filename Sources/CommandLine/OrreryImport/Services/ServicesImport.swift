@@ -38,6 +38,8 @@ package struct ServicesImport {
   /// The cluster-wide options, such as `ready_within`, that become `system.options` in the generated scenario file;
   /// each server's own are in `programs`.
   var options: JSON5Value = .object(of: [])
+  /// The services with `build:` that cannot run on this machine.
+  package internal(set) var unstartedServices: [String] = []
   private var roles: JSON5Value = .object(of: [])
   private var programs: JSON5Value = .object(of: [])
   private var environment: JSON5Value = .object(of: [])

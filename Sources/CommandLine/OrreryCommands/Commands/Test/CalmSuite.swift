@@ -15,6 +15,18 @@ struct CalmSuite {
   /// The key `clients.ordinary_tests` for the runs with faults.
   let section: JSON5Value
 
+  /// Says which recovery the runs with faults cannot check, since a second pass fails even without faults.
+  var omissions: [String] {
+    let names: [String] = section[["unrepeatable"]]?.children.compactMap(\.value.scalar) ?? []
+    guard section[["repeat"]] != nil || !names.isEmpty else { return [] }
+    let others: String = names.count > 1 ? " and \(names.count - 1) more" : ""
+    let subject: String = section[["repeat"]] != nil ? "the command" : names[0] + others
+    return [
+      "recovery is not checked for \(subject), since a second pass does not succeed even without faults; let each "
+        + "test remove its data, or give its data new names"
+    ]
+  }
+
   /// Makes the run of a scenario without faults; its seed should stall no thread.
   init(of scenario: TestScenario, seed: UInt64, in context: CommandContext) throws(CommandFailure) {
     let log: TestUseLog = TestUseLog()

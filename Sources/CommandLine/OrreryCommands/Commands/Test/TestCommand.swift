@@ -31,7 +31,8 @@ struct TestCommand {
     let chosenDate: String? = try TestDate.given(in: context)
     var variations: TestVariations = try TestVariations(context)
     let changed: ChangedTests? = try ChangedTests(context)
-    let base: JSON5Value = try servers()
+    let services: TestServices? = try servers()
+    let base: JSON5Value = services?.scenario ?? .object(of: [])
     let runner: TestRunner = TestRunner(
       of: context.arguments.words, with: TestScenario.environment(of: base), in: context)
     let began: Date = Date()
@@ -47,7 +48,10 @@ struct TestCommand {
         inScenarioAt: scenario.write(), seed: Self.calmSeed, isBuilt: prepared.isBuilt)
       variations.select(tests.map(\.selector))
     }
-    if let preset = context.arguments[.faults] { try addFaults(of: preset, to: &scenario) }
+    var omissions: [String] = []
+    if let preset = context.arguments[.faults] {
+      omissions = try addFaults(of: preset, to: &scenario).omissions + (services?.omissions ?? [])
+    }
     // The faults are placed before this, so that a replay with fewer variations has the same ones.
     scenario.vary(by: variations.section(from: date))
     let path: String = try scenario.write()
@@ -57,17 +61,32 @@ struct TestCommand {
       try BuildStamp.record(
         forScenarioAt: path, builtSince: began, by: campaign.replayCommand, in: context)
     }
-    guard let seed = context.arguments[.replay] else { return try campaign.run(scenarioAt: path) }
-    return try TestReplay(context).run(seed, ofScenarioAt: path)
+    guard let seed = context.arguments[.replay] else {
+      return try campaign.run(scenarioAt: path, lacking: omissions)
+    }
+    return try replay(seed, ofScenarioAt: path, lacking: omissions)
+  }
+
+  /// A replay without a failure is inconclusive for the same omissions as its campaign.
+  private func replay(_ seed: UInt64, ofScenarioAt path: String, lacking omissions: [String])
+    throws(CommandFailure) -> ExitCode
+  {
+    let code: ExitCode = try TestReplay(context).run(seed, ofScenarioAt: path)
+    guard code == .clean, !omissions.isEmpty else { return code }
+    throw CommandFailure(
+      omissions.map { "\(Program.name) test: \(PrintableText($0))\n" }.joined(), code: .inconclusive
+    )
   }
 
   /// Runs the tests without faults first, to fit the faults to them.
   private func addFaults(of preset: String, to scenario: inout TestScenario) throws(CommandFailure)
+    -> CalmSuite
   {
     scenario.vary(by: .object(of: []))
     let calm: CalmSuite = try CalmSuite(of: scenario, seed: Self.calmSeed, in: context)
     scenario.addFaults(of: preset, lasting: calm.length)
     scenario.judgeAsOrdinary(by: calm.section)
+    return calm
   }
 
   private func refuseContradictions() throws(CommandFailure) {
@@ -86,10 +105,10 @@ struct TestCommand {
       "\(Program.name) test: --replay and --\(rival) exclude each other\n", code: .usage)
   }
 
-  /// Returns the part of a scenario that describes the servers of `--with`; it is empty without that option.
-  private func servers() throws(CommandFailure) -> JSON5Value {
-    guard let text = context.arguments[.with] else { return .object(of: []) }
+  /// Returns the servers of `--with`; nil without that option.
+  private func servers() throws(CommandFailure) -> TestServices? {
+    guard let text = context.arguments[.with] else { return nil }
     let command: [String] = WrappedCommand(context.arguments.words).inner
-    return try TestServices(text, for: command, in: context).scenario
+    return try TestServices(text, for: command, in: context)
   }
 }
