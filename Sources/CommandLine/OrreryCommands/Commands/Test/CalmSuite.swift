@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryImport
 import OrreryPlatform
 import ProtocolKit
 import Scenarios
