@@ -40,7 +40,8 @@ public struct Aim: Hashable, Sendable {
 
   /// The parameters that every fault with an aim has beside what it does.
   static let parameters = [
-    FaultParameter("after", as: .mark, meaning: "the mark, such as leader-elected"),
+    FaultParameter(
+      "after", as: .mark, meaning: "the mark that triggers the fault, such as leader-elected"),
     FaultParameter(
       "probability", as: .ratio, absence: .standard(.ratio(.percent(100)), "always"),
       meaning: "the probability per occurrence of the mark"),

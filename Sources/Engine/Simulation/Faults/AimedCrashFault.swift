@@ -21,9 +21,9 @@ public struct AimedCrashFault: AimedFaultType {
       + "random time.",
     semantics:
       "During the fault, a process that reaches the mark crashes with the given probability. "
-      + "The handler finishes and its messages are sent first. With power, the crash is a power "
-      + "loss. The downtime may outlast the fault, and max_down does not count it. Nothing "
-      + "happens if the mark is not reached.")
+      + "The handler finishes and its messages are sent first. If the key power is true, the "
+      + "crash is a power loss. The downtime may outlast the fault, and max_down does not count "
+      + "it. Nothing happens if the mark is not reached.")
 
   /// When a process dies, and for how long.
   public let aim: Aim

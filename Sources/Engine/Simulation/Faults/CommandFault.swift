@@ -14,9 +14,9 @@ struct CommandFault: HostFaultType {
       "An operator's command, such as a promotion, runs on a node beside its server.",
     semantics:
       "As with docker exec, it has the node's files, network, user and variables, and its "
-      + "output goes to the node's log. On a node that is down it waits until the fault ends. A "
-      + "command that fails is no finding, and no evidence either. What it has changed stays "
-      + "after the heal.")
+      + "output goes to the node's log. If the node is down, the command waits for its start, at "
+      + "most until the fault ends. A command that fails is not a finding, and does not count as "
+      + "evidence. What a command has changed stays after the faults heal.")
 
   let node: NodeID
   let values: ParameterValues

@@ -10,10 +10,10 @@ struct ConnectionDropFault: HostFaultType {
     summary:
       "One TCP connection goes silent in both directions, as when a NAT forgets it.",
     semantics:
-      "Neither end is notified, and the heal does not bring it back: only keep-alive, the "
-      + "retransmission timeout or a program's own timeout ends it. Other connections and new "
-      + "ones work. If the node has no connection to another, the fault waits for one until it "
-      + "ends.")
+      "Neither end is notified, and the connection stays silent after the faults heal: only "
+      + "keep-alive, the retransmission timeout or a program's own timeout ends it. Other "
+      + "connections and new ones work. If the node has no connection to another node, the fault "
+      + "waits for one, at most until the fault ends.")
 
   let node: NodeID
   let values: ParameterValues

@@ -12,7 +12,7 @@ struct ConnectionResetFault: HostFaultType {
       + "keep running.",
     semantics:
       "Data in flight is lost. Other connections and new ones work. If the node has no "
-      + "connection to another, the fault waits for one until it ends.")
+      + "connection to another node, the fault waits for one, at most until the fault ends.")
 
   let node: NodeID
   let values: ParameterValues

@@ -16,9 +16,10 @@ struct DeploymentFault: HostFaultType {
       "A new instance of a server starts while the old one still runs, as in a rolling update of "
       + "Kubernetes.",
     semantics:
-      "The new instance has another host name, and runs the role's upgrade if there is one. Once "
-      + "it is ready, the old one is stopped gracefully and never returns. If the server is not "
-      + "ready, the fault waits until it ends. max_down does not count it.")
+      "The new instance has another host name, and runs the role's upgrade if there is one. "
+      + "Once it is ready, the old one is stopped gracefully and never returns. If the server is "
+      + "not ready, the deployment waits for that, at most until the fault ends. max_down does "
+      + "not count it.")
 
   let node: NodeID
   let values: ParameterValues

@@ -10,9 +10,10 @@ struct DescriptorExhaustionFault: HostFaultType {
   static let guide: FaultGuide = FaultGuide(
     summary: "The processes of a node run out of file descriptors, as at RLIMIT_NOFILE.",
     semantics:
-      "A call that would give a process more descriptors than it had fails with EMFILE, so closing "
-      + "one makes room for one. A failed accept leaves its connection queued. A program that exits "
-      + "of it, or cannot start, restarts without a finding.")
+      "A call that would give a process more descriptors than it had when the fault began fails "
+      + "with EMFILE, so closing one makes room for one. A failed accept leaves its connection "
+      + "queued. A program that exits or cannot start for that reason is restarted, which is not "
+      + "a finding.")
 
   let node: NodeID
   let values: ParameterValues

@@ -16,7 +16,7 @@ struct HTTPDelayFault: HTTPFaultType {
     summary: "An HTTP request takes effect, and its response is late; this finds bad timeouts.",
     semantics:
       "The connection stays open, and the server's other connections work. A delay may outlast "
-      + "its fault, but the heal releases every response.")
+      + "its fault, but every response is released when the chaos phase ends.")
   /// One on each side of the usual timeouts: 1, 2, 5, 10, 15, 30, 60 and 120 s.
   private static let usualMilliseconds: [Int64] = [
     35_000, 500, 1_500, 4_000, 7_000, 12_000, 25_000, 70_000, 130_000,

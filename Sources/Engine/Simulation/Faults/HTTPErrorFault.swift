@@ -23,9 +23,9 @@ struct HTTPErrorFault: HTTPFaultType {
   static let guide: FaultGuide = FaultGuide(
     summary: "An HTTP request gets an error status, as from a load balancer or a rate limiter.",
     semantics:
-      "Before the effect, the server never sees the request. After it, the error replaces the "
-      + "server's response. The error has a short JSON body and the header Orrery-Fault, and "
-      + "closes its connection.")
+      "If the key when is before, the server never sees the request. If it is after, the "
+      + "request takes effect and the error replaces the server's response. The error has a short "
+      + "JSON body and the header Orrery-Fault, and closes its connection.")
 
   let node: NodeID
   let values: ParameterValues

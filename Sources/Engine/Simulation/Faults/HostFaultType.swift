@@ -64,7 +64,7 @@ extension HostFaultType {
 extension FaultParameter {
   static let pick: FaultParameter = FaultParameter(
     "pick", as: .integer(0...999_999), absence: .standard(.integer(0), "0"),
-    meaning: "a number that decides among the candidates")
+    meaning: "makes the choices that the other keys leave open; random faults draw it")
 
   static let peer: FaultParameter = FaultParameter(
     "peer", as: .nodes, absence: .none("any"), meaning: "the nodes at the other end")

@@ -13,10 +13,10 @@ struct NameMoveFault: HostFaultType {
     summary:
       "A host name moves to another node, as in a managed failover.",
     semantics:
-      "The name moves to the victim, or to the next of its nodes if it is there already, and "
-      + "stays after the heal. Its promote and demote commands run. Each node keeps the old "
-      + "address until the TTL of its last answer is over, and open connections stay with the old "
-      + "node.")
+      "The name moves to the victim, or to the next of the name's nodes if the victim has it "
+      + "already, and stays there after the faults heal. Its promote and demote commands run. "
+      + "Each node keeps the old address until the TTL of its last answer is over, and open "
+      + "connections stay with the old node.")
 
   let node: NodeID
   let values: ParameterValues

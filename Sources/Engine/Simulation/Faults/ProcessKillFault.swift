@@ -13,9 +13,9 @@ struct ProcessKillFault: HostFaultType {
       "One process of a node gets SIGKILL, as from the OOM killer; the others keep running.",
     semantics:
       "The victim is more often a child than the main process, and more often one that has been "
-      + "working. If no process matches, the fault waits for one until it ends. If the main "
-      + "process dies, the node restarts like a container, which is no finding; max_down does not "
-      + "count that.")
+      + "working. If no process matches, the fault waits for one, at most until the fault ends. "
+      + "If the main process dies, the node restarts like a container, which is no finding; "
+      + "max_down does not count that.")
 
   let node: NodeID
   let values: ParameterValues

@@ -13,8 +13,8 @@ struct ProcessPauseFault: HostFaultType {
       "A node's processes stop while its kernel keeps working, as in a GC pause or under SIGSTOP.",
     semantics:
       "The kernel accepts connections up to the backlog, buffers and acknowledges data, and "
-      + "answers keep-alives. Clocks keep running, so timers fire late. On a node that is down the "
-      + "fault waits for a program until it ends. A crash ends it.")
+      + "answers keep-alives. Clocks keep running, so timers fire late. If the node is down, the "
+      + "pause waits for a process, at most until the fault ends. A crash ends the pause.")
 
   let node: NodeID
   let values: ParameterValues
