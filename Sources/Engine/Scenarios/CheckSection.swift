@@ -10,14 +10,17 @@ extension Scenario.Checks {
     forbidden: [])
 
   init(section: inout StrictObject) throws(ScenarioError) {
-    always = try section.optional("always")?.list { (value) throws(ScenarioError) in value }
-    eventually = try section.optional("eventually")?.list { (value) throws(ScenarioError) in value }
+    always = try section.optional("always", otherwise: "all that the system promises")?.list {
+      (value) throws(ScenarioError) in value
+    }
+    eventually = try section.optional("eventually", otherwise: "all that the system promises")?.list
+    { (value) throws(ScenarioError) in value }
     let marks = { (value: StrictValue) throws(ScenarioError) in
       try value.list { (mark) throws(ScenarioError) in try mark.string() }
     }
     goals = try section.optional("sometimes").map(marks) ?? []
     forbidden = try section.optional(Self.neverName).map(marks) ?? []
-    stopsEarly = try section.optional("early_stop")?.boolean() ?? false
+    stopsEarly = try section.value("early_stop", default: .flag(false)).boolean()
     if let value = section.optional("focus") {
       let text: String = try value.string()
       guard text.hasPrefix("F-"), text.count == 10, text.dropFirst(2).allSatisfy(\.isHexDigit)
@@ -26,9 +29,9 @@ extension Scenario.Checks {
       }
       focus = text
     }
-    obeysWaivers = try section.optional("waivers")?.boolean() ?? true
+    obeysWaivers = try section.value("waivers", default: .flag(true)).boolean()
     for anomaly in DataAnomaly.allCases {
-      let policy = try section.optional(anomaly.option)?.choice(
+      let policy = try section.value(anomaly.option, default: .text("report")).choice(
         of: "policy", among: ["report", "fail"])
       if policy == "fail" { failsOn.append(anomaly) }
     }
@@ -51,7 +54,8 @@ extension Scenario.Expectation {
     let properties = try section.required("finding").list { (value) throws(ScenarioError) in
       try value.string()
     }
-    let within: Int = try section.optional("within")?.integer(in: 1...1_000_000) ?? 2_000
+    let within: Int = try section.value("within", default: .integer(2_000)).integer(
+      in: 1...1_000_000)
     self = .finding(properties, within: within)
   }
 }

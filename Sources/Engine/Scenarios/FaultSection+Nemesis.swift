@@ -50,7 +50,8 @@ extension FaultSection {
     _ section: inout StrictObject, into profile: inout FaultProfile, in cluster: ClusterShape,
     with preset: FaultPreset?
   ) throws(ScenarioError) {
-    let named: StrictValue? = section.optional(nemesisKey)
+    let named: StrictValue? = section.optional(
+      nemesisKey, otherwise: "the preset's, or else random")
     if let named {
       profile.nemesis = try named.choice(of: nemesisKey, as: NemesisName.self).mode
       // The preset's nemesis adapts to the run, so a file may call it `adaptive`.
@@ -66,7 +67,7 @@ extension FaultSection {
         "the adaptive nemesis has no fault to place",
         hint: "add a random partition, clog, crash, power-loss, pause or stalled-disk of servers")
     }
-    guard let value = section.optional("restart_all") else { return }
+    let value: StrictValue = section.value("restart_all", default: .flag(false))
     profile.restartsAll = try value.boolean()
     guard profile.restartsAll else { return }
     guard let entry = profile.fullRestart(of: cluster) else {

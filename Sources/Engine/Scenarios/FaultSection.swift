@@ -17,13 +17,14 @@ struct FaultSection {
   ) throws(ScenarioError) -> FaultSection {
     var profile = FaultProfile()
     profile.contract = contract
-    profile.isSwarm = try section.optional("swarm")?.boolean() ?? false
+    profile.isSwarm = try section.value("swarm", default: .flag(false)).boolean()
     _ = try section.optional(FaultPreset.key)?.choice(of: FaultPreset.key, among: FaultPreset.names)
     profile.isPreset = preset != nil
     // `Scenario.stressed` applies it, once the whole scenario is known.
-    _ = try section.optional(Stress.key)?
+    _ = try section.value(Stress.key, default: .text("none"))
       .choice(of: "stress", among: ["any"] + Stress.allCases.map(\.rawValue))
-    let victims = try section.optional("victims")?.nodes(cluster) ?? cluster.servers
+    let victims =
+      try section.optional("victims", otherwise: "all servers")?.nodes(cluster) ?? cluster.servers
     profile.maxDown = try budget(&section, cluster: cluster)
     profile.domains =
       try section.optional("domains")?.list { (value) throws(ScenarioError) in
@@ -39,7 +40,9 @@ struct FaultSection {
         })
     }
     try readNemesis(&section, into: &profile, in: cluster, with: preset)
-    var faults = FaultSection(profile: profile, mix: section.optional(ProductionPreset.mixKey))
+    var faults = FaultSection(
+      profile: profile,
+      mix: section.optional(ProductionPreset.mixKey, otherwise: "drawn by each seed"))
     _ = try section.optional("script")?.list { (value) throws(ScenarioError) in
       if Reconfiguration.describes(value.value) {
         faults.steps.append(try Reconfiguration(value, in: cluster, chaos: chaos))
@@ -57,12 +60,16 @@ struct FaultSection {
     _ section: inout StrictObject, in cluster: ClusterShape
   ) throws(ScenarioError) -> FaultContract {
     let down = try budget(&section, cluster: cluster)
-    let kinds = try section.optional("faults")?.list { (value) throws(ScenarioError) in
+    let unpromised: [String] = FaultKind.allCases.filter { !$0.isPromised }.map(\.rawValue)
+    let usual: String = "all but \(unpromised.joined(separator: " and "))"
+    let kinds = try section.optional("faults", otherwise: usual)?.list {
+      (value) throws(ScenarioError) in
       try value.choice(of: "fault", as: FaultKind.self)
     }
     return FaultContract(
       maxDown: down,
-      driftMost: try section.optional("drift_ppb")?.integer(in: 0...500_000_000) ?? 500_000_000,
+      driftMost: try section.value("drift_ppb", default: .integer(500_000_000)).integer(
+        in: 0...500_000_000),
       kinds: kinds ?? FaultKind.allCases.filter(\.isPromised))
   }
 
@@ -70,7 +77,7 @@ struct FaultSection {
   private static func budget(
     _ section: inout StrictObject, cluster: ClusterShape
   ) throws(ScenarioError) -> DownBudget {
-    try section.optional("max_down").map { (value) throws(ScenarioError) in
+    try section.optional("max_down", otherwise: "a minority").map { (value) throws(ScenarioError) in
       .atMost(try value.integer(in: 0...(cluster.groups.map(\.count).max() ?? 0)))
     } ?? .minority
   }

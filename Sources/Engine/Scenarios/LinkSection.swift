@@ -9,6 +9,13 @@ extension LinkConditions {
   static let lan = LinkConditions(
     delay: .exponential(shortest: .microseconds(200), mean: .microseconds(800)))
 
+  /// `lan` as a scenario would write it, for the reference; a test compares the two.
+  static let lanAsWritten: [(key: String, value: JSON5Value)] = [
+    ("delay", .exponential(shortest: "200us", mean: "800us")), ("loss", .integer(0)),
+    ("duplication", .integer(0)), ("reordering", .integer(0)), ("hold_back", .duration(.zero)),
+    ("order", .text("datagram")), ("corruption", .integer(0)), ("trusting", .flag(false)),
+  ]
+
   init(section: inout StrictObject, defaults: LinkConditions) throws(ScenarioError) {
     self = defaults
     if let value = section.optional("delay") { delay = try DelayDistribution(value) }
@@ -48,6 +55,15 @@ extension LinkConditions {
       throw value.failure(
         "trusting changes nothing where nothing is damaged", hint: "add corruption: 0.01")
     }
+  }
+}
+
+extension JSON5Value {
+  /// An exponential distribution of latency.
+  static func exponential(shortest: String, mean: String) -> JSON5Value {
+    .object(of: [
+      ("kind", .text("exponential")), ("shortest", .text(shortest)), ("mean", .text(mean)),
+    ])
   }
 }
 

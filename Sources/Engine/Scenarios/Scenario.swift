@@ -211,7 +211,8 @@ extension Scenario {
     let world = try World(file: &file, in: nodes, needsPhases: !system.isOfServers)
     try world.requireTest(in: &file, of: system, clients: clients)
     (self.system, self.clients, cluster, self.world) = (system, clients, nodes, world)
-    let contract = try file.optional("assumes")?.object { (section) throws(ScenarioError) in
+    let contract = try file.optional("assumes", otherwise: "no restriction")?.object {
+      (section) throws(ScenarioError) in
       try FaultSection.contract(&section, in: nodes)
     }
     let faults = try system.faults(in: &file, of: source, for: nodes, in: world, with: preset)
@@ -230,12 +231,12 @@ extension Scenario {
     markReferences =
       ["sometimes", Checks.neverName].flatMap { check?.values(of: $0) ?? [] }
       + FaultKind.markKeys.flatMap { faults?.values(of: $0) ?? [] }
-    let expect = file.optional("expect")
+    let expect = file.optional("expect", otherwise: "no violation")
     expectation = try expect?.object(Expectation.init) ?? .clean
     expectedProperties = expect?.values(of: "finding") ?? []
     axes = try file.optional("axes")?.object(ScenarioAxis.all) ?? []
     variations = try file.optional("varies")?.object(ScenarioVariation.all) ?? []
-    extremes = try file.optional(ExtremesSection.key).flatMap(ExtremesSection.init)
+    extremes = try ExtremesSection(file.value(ExtremesSection.key, default: .flag(false)))
     capsule = try file.optional(Capsule.key)?.object(Capsule.init)
   }
 }

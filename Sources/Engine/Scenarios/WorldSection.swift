@@ -10,22 +10,28 @@ extension Scenario.World {
     if cluster.servers.isEmpty { try Scenario.refuseUsesOfServers(in: &file) }
     (links, linkExceptions, adversary) =
       try file.optional("network")?.object { (section) throws(ScenarioError) in
+        for (key, value) in LinkConditions.lanAsWritten {
+          section.declareFallback(.value(value), of: key)
+        }
+        for key in ["bandwidth", "queue"] { section.declareFallback(.words("unlimited"), of: key) }
         let links = try LinkConditions(section: &section, defaults: .lan)
         let exceptions = try section.optional("links")?.list { (value) throws(ScenarioError) in
           try LinkException(value, in: cluster, defaults: links)
         }
-        let adversary: NetworkAdversary? = try section.optional("adversary")?
+        let adversary: NetworkAdversary = try section.value("adversary", default: .text("none"))
           .choice(of: "adversary")
-        return (links, exceptions ?? [], adversary ?? .none)
+        return (links, exceptions ?? [], adversary)
       } ?? (.lan, [], .none)
     (journalSync, disk, lostAppends) = try Self.disk(of: &file)
     (wallOffsetMost, driftMost, driftExtremes, clockSync) =
       try file.optional("clocks")?.object { (section) throws(ScenarioError) in
-        let offset = try section.optional("offset")?.longDuration() ?? .zero
-        let drift: Int64 = try section.optional("drift_ppb")?.integer(in: 0...100_000_000) ?? 0
+        let offset = try section.value("offset", default: .duration(.zero)).longDuration()
+        let drift: Int64 = try section.value("drift_ppb", default: .integer(0)).integer(
+          in: 0...100_000_000)
         let sync = try section.optional("sync")?.object { (section) throws(ScenarioError) in
           try ClockSync(section: &section)
         }
+        section.declareFallback(.value(.integer(0)), of: "extremes")
         return (offset, drift, try section.optional("extremes")?.ratio() ?? .zero, sync)
       } ?? (.zero, 0, .zero, nil)
     isOpenEnded = !needsPhases && file.optional("phases") == nil
@@ -34,20 +40,29 @@ extension Scenario.World {
     let usualEvents: UInt64 = isOpenEnded ? 20_000_000 : 1_000_000
     chaos = phases.chaos ?? WorldConfiguration.longestSteering
     (chaosEndsWithTest, quiet, drain) = (phases.chaos == nil, phases.quiet, phases.drain)
-    (eventLimit, inboxBound) =
-      try file.optional("limits")?.object { (section) throws(ScenarioError) in
-        let events: UInt64? = try section.optional("events")?.integer(in: 1...1_000_000_000)
-        let inbox: Int? = try section.optional("inbox")?.integer(in: 1...1_000_000)
-        return (events ?? usualEvents, inbox ?? 1_000)
-      } ?? (usualEvents, 1_000)
+    (eventLimit, inboxBound) = try Self.limits(of: &file, usualEvents: usualEvents)
+  }
+
+  private static func limits(
+    of file: inout StrictObject, usualEvents: UInt64
+  ) throws(ScenarioError) -> (events: UInt64, inbox: Int) {
+    let usualInbox: Int = 1_000
+    return try file.optional("limits")?.object { (section) throws(ScenarioError) in
+      let events: StrictValue = section.value("events", default: .integer(usualEvents))
+      let inbox: StrictValue = section.value("inbox", default: .integer(usualInbox))
+      return (try events.integer(in: 1...1_000_000_000), try inbox.integer(in: 1...1_000_000))
+    } ?? (usualEvents, usualInbox)
   }
 
   private static func disk(
     of file: inout StrictObject
   ) throws(ScenarioError) -> (DelayDistribution, DiskModel, LostAppends) {
-    try file.optional("disk")?.object { (section) throws(ScenarioError) in
+    let usual: JSON5Value = .object(of: [("sync", .exponential(shortest: "50us", mean: "200us"))])
+    file.declareFallback(.value(usual), of: "disk")
+    return try file.optional("disk")?.object { (section) throws(ScenarioError) in
       let sync = try DelayDistribution(section.required("sync", example: #""1ms""#))
       let model = try DiskModel(section: &section)
+      section.declareFallback(.value(.text("zeros")), of: "lost_appends")
       guard let value = section.optional("lost_appends") else { return (sync, model, .zeros) }
       guard model.hasSectors else {
         throw value.failure(
@@ -65,7 +80,7 @@ extension Scenario.World {
     return try phases.object { (section) throws(ScenarioError) in
       let chaos = try Self.chaos(section.required("chaos", example: #""2s""#))
       let quiet = try section.required("quiet", example: #""2s""#).duration()
-      let drain = try section.optional("drain")?.duration() ?? .zero
+      let drain = try section.value("drain", default: .duration(.zero)).duration()
       return (chaos, quiet + drain, drain)
     }
   }
@@ -82,13 +97,16 @@ extension ClockSync {
 
 extension DiskModel {
   fileprivate init(section: inout StrictObject) throws(ScenarioError) {
-    let model = try section.optional("model")?.choice(of: "disk", among: ["records", "sectors"])
+    let model = try section.value("model", default: .text("records")).choice(
+      of: "disk", among: ["records", "sectors"])
     guard model == "sectors" else {
       self = .records
       return
     }
-    let count: Int = try section.optional("sectors")?.integer(in: 3...1_000_000) ?? 4_096
-    let size: Int = try section.optional("sector_size")?.integer(in: 64...65_536) ?? 512
+    let count: Int = try section.value("sectors", default: .integer(4_096)).integer(
+      in: 3...1_000_000)
+    let size: Int = try section.value("sector_size", default: .integer(512)).integer(
+      in: 64...65_536)
     self = .sectors(count: count, size: size)
   }
 }

@@ -44,7 +44,7 @@ public struct ScenarioAxis: Sendable {
     let boundValue = try section.required("up_to")
     bound = try unit.read(boundValue)
     guard bound >= step else { throw boundValue.failure("up_to must be at least one step") }
-    if let value = section.optional("origin") {
+    if let value = section.optional("origin", otherwise: "zero") {
       origin = try unit.read(value)
       guard unit != .probability || origin + bound <= unit.largest else {
         throw value.failure("origin plus up_to must be at most 1")

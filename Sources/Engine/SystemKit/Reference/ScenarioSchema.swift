@@ -151,7 +151,10 @@ package enum ScenarioSchema {
 
   private static func members(ofObjectWith keys: [ValueForm.Key]) -> Members {
     let described: Members = keys.map { key in
-      let standard: Members = key.defaultValue.map { [("default", $0)] } ?? []
+      var standard: Members = key.writtenDefault.map { [("default", $0)] } ?? []
+      if standard.isEmpty, case .words(let words) = key.fallback {
+        standard = [("description", .text("Default: \(words)"))]
+      }
       return (key.name, .object(of: members(of: key.form) + standard))
     }
     let required = keys.filter(\.isRequired).map { JSON5Value.text($0.name) }

@@ -10,6 +10,7 @@ public struct StrictObject: Sendable {
   private var defaults: [(key: String, value: JSON5Value)] = []
   private var extremes: [(key: String, values: [JSON5Value])] = []
   private var perNode: [String] = []
+  private var fallbacks: [(key: String, fallback: ValueForm.Fallback)] = []
 
   init(members: [JSON5Member], span: SourceSpan, source: SourceText) {
     self.members = members
@@ -24,6 +25,18 @@ public struct StrictObject: Sendable {
   public mutating func optional(_ key: String) -> StrictValue? {
     asked.append(key)
     return members.first { $0.key == key }.map { StrictValue($0.value, label: key, in: source) }
+  }
+
+  /// The same, with words for the reference on what holds without the key.
+  package mutating func optional(_ key: String, otherwise words: String) -> StrictValue? {
+    declareFallback(.words(words), of: key)
+    return optional(key)
+  }
+
+  /// The value of a key, or else its default, which the reference shows too.
+  package mutating func value(_ key: String, default usual: JSON5Value) -> StrictValue {
+    declareFallback(.value(usual), of: key)
+    return optional(key) ?? StrictValue(usual, label: key, in: source)
   }
 
   /// The value of a key that must be present.
@@ -54,6 +67,11 @@ public struct StrictObject: Sendable {
     defaults.append((key, value))
   }
 
+  /// Tells a probe what the reference is to say about a key that is absent.
+  package mutating func declareFallback(_ fallback: ValueForm.Fallback, of key: String) {
+    if isProbed { fallbacks.append((key, fallback)) }
+  }
+
   /// Tells a probe which extreme values a key has, in place of those that its range suggests.
   package mutating func declareExtremes(_ values: [JSON5Value], of key: String) {
     extremes.append((key, values))
@@ -70,7 +88,8 @@ public struct StrictObject: Sendable {
       keys.append(
         ValueForm.Key(
           name: name, defaultValue: defaults.first { $0.key == name }?.value,
-          extremes: extremes.first { $0.key == name }?.values, isPerNode: perNode.contains(name)))
+          extremes: extremes.first { $0.key == name }?.values, isPerNode: perNode.contains(name),
+          fallback: fallbacks.first { $0.key == name }?.fallback))
     }
     return failure("probed").expecting(.keys(keys))
   }

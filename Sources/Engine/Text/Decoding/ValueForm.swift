@@ -28,6 +28,21 @@ package indirect enum ValueForm: Equatable, Sendable {
     package var extremes: [JSON5Value]?
     /// Whether nodes may have values of their own.
     package var isPerNode: Bool = false
+    /// What holds without the key, if it has no `defaultValue`; `extremes` draws nothing from it.
+    package var fallback: Fallback?
+
+    /// The default as a scenario would write it, wherever it is declared.
+    package var writtenDefault: JSON5Value? {
+      guard defaultValue == nil, case .value(let value) = fallback else { return defaultValue }
+      return value
+    }
+  }
+
+  /// What the reference says about a key that is absent.
+  package enum Fallback: Equatable, Sendable {
+    case value(JSON5Value)
+    /// For a default that no single value can state, such as "a minority".
+    case words(String)
   }
 
   /// An optional key of this form.
@@ -97,7 +112,8 @@ package indirect enum ValueForm: Equatable, Sendable {
         isRequired: key.isRequired && other?.isRequired == true,
         defaultValue: key.defaultValue ?? other?.defaultValue,
         extremes: key.extremes ?? other?.extremes,
-        isPerNode: key.isPerNode || other?.isPerNode == true)
+        isPerNode: key.isPerNode || other?.isPerNode == true,
+        fallback: key.fallback ?? other?.fallback)
     }
       + added.map {
         var key = $0

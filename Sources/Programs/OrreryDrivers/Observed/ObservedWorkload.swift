@@ -35,15 +35,16 @@ package struct ObservedWorkload: Sendable {
     if let count = section.optional("count"), count.value.kind != .integer(0) {
       throw count.failure("\(name.rawValue) has no clients", hint: "remove count")
     }
-    deadline = try section.optional("deadline")?.period() ?? deadline
+    deadline = try section.value("deadline", default: .duration(deadline)).period()
     switch name {
     case .election:
-      every = try section.optional("every")?.period() ?? every
-      overlap = try section.optional("overlap")?.period() ?? overlap
+      every = try section.value("every", default: .duration(every)).period()
+      overlap = try section.value("overlap", default: .duration(overlap)).period()
     case .schedule:
       every = try section.required("every", example: #""2s""#).period()
-      guarantee = try section.optional("guarantee")?.choice(of: "guarantee") ?? guarantee
-      let policy: String? = try section.optional("clock_back")?.choice(
+      guarantee = try section.value("guarantee", default: .text(guarantee.rawValue)).choice(
+        of: "guarantee")
+      let policy: String = try section.value("clock_back", default: .text("continue")).choice(
         of: "policy", among: ["continue", "wait"])
       waitsForClock = policy == "wait"
     }

@@ -63,7 +63,7 @@ extension StrictValue {
       return Hostname(
         name: name.lowercased(),
         nodes: try section.required("nodes", example: example).servers(in: cluster),
-        timeToLive: try section.optional("ttl")?.duration() ?? .seconds(5),
+        timeToLive: try section.value("ttl", default: .duration(.seconds(5))).duration(),
         promote: try section.optional("promote")?.command(),
         demote: try section.optional("demote")?.command())
     }

@@ -32,13 +32,15 @@ struct Readiness: Hashable, Sendable {
     port = try section.optional("port")?.integer(in: 1...65_535)
     line = try section.optional("log")?.text()
     command = try section.optional("command")?.command()
-    interval = max(try section.optional("every")?.duration() ?? interval, .milliseconds(100))
-    timeout = max(try section.optional("timeout")?.duration() ?? timeout, .milliseconds(100))
+    interval = max(
+      try section.value("every", default: .duration(interval)).duration(), .milliseconds(100))
+    timeout = max(
+      try section.value("timeout", default: .duration(timeout)).duration(), .milliseconds(100))
     let exits: Bool? = try section.optional("exit")?.boolean()
     isExit = exits == true
     isServer = exits == false
-    usesImageCheck = try section.optional("healthcheck")?.boolean() ?? true
-    isCheckRequired = try section.optional("required")?.boolean() ?? true
+    usesImageCheck = try section.value("healthcheck", default: .flag(true)).boolean()
+    isCheckRequired = try section.value("required", default: .flag(true)).boolean()
   }
 
   /// Replaces the health check by the wait for a port, as if the role had none.

@@ -11,8 +11,10 @@ struct RestartPolicy: Hashable, Sendable {
   init() {}
 
   init(_ section: inout StrictObject) throws(ScenarioError) {
-    delay = max(try section.optional("delay")?.duration() ?? delay, .milliseconds(100))
-    mostAttempts = try section.optional("max_attempts")?.integer(in: 1...1_000_000)
-    window = try section.optional("window")?.duration()
+    delay = max(
+      try section.value("delay", default: .duration(delay)).duration(), .milliseconds(100))
+    mostAttempts = try section.optional("max_attempts", otherwise: "unlimited")?.integer(
+      in: 1...1_000_000)
+    window = try section.optional("window", otherwise: "the whole run")?.duration()
   }
 }

@@ -56,9 +56,11 @@ struct RoleActions: Hashable, Sendable {
     throws(ScenarioError)
   {
     let most: Int = max(1, nodes.count)
-    let count: Int = try section.optional("spares")?.nodeCount(in: 0...most - 1) ?? 0
+    let count: Int = try section.value("spares", default: .integer(0)).nodeCount(in: 0...most - 1)
     spares = Array(nodes.suffix(count))
-    fewestMembers = try section.optional("fewest")?.nodeCount(in: 1...most) ?? nodes.count - count
+    fewestMembers =
+      try section.optional("fewest", otherwise: "the number of members at the start")?.nodeCount(
+        in: 1...most) ?? nodes.count - count
     for change in OperatorAction.Change.allCases {
       guard let value = section.optional(change.rawValue) else { continue }
       let written: [String] = try value.command()

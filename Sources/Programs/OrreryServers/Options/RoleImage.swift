@@ -17,9 +17,11 @@ struct RoleImage: Hashable, Sendable {
   /// Nil without the key `image`.
   init?(in section: inout StrictObject, layout: inout NodeLayout) throws(ScenarioError) {
     let reference: String? = try section.optional("image")?.text()
-    let values: [StrictValue?] = ["entrypoint", "workdir", "pull_policy"].map {
-      section.optional($0)
-    }
+    let values: [StrictValue?] = [
+      section.optional("entrypoint", otherwise: "the image's"),
+      section.optional("workdir", otherwise: "the image's"),
+      section.optional("pull_policy", otherwise: "missing"),
+    ]
     let entrypoint: [String]? = try values[0]?.words()
     (layout.image, layout.directory) = (reference, try values[1]?.text())
     pullPolicy = try values[2]?.pullPolicy() ?? .missing

@@ -83,7 +83,8 @@ struct ServerOptions: Sendable {
     var read: ServerOptions = self
     let folder: String? = try options.object { (section) throws(ScenarioError) in
       try read.read(options: &section, roles: roles)
-      return try section.optional("folder")?.string()
+      return try section.optional("folder", otherwise: "the folder of the scenario's file")?
+        .string()
     }
     try read.readClients(of: scenario, roles: roles)
     try scenario.requireFixedBoots(at: options)
@@ -153,13 +154,15 @@ struct ServerOptions: Sendable {
     variableFiles = try section.optional("variables")?.words()
     hostnames = try section.optional("hostnames")?.hostnames(in: cluster) ?? []
     plan.hostnames = hostnames.map(\.planned)
-    date = try section.optional("date")?.startDate() ?? date
+    date = try section.optional("date", otherwise: date.time.day)?.startDate() ?? date
     plan.epoch = date.time.nanoseconds
-    patience = try section.optional("ready_within")?.duration() ?? patience
-    settling = try section.optional("settle")?.duration() ?? settling
-    plan.diskSize = try section.optional("disk_mib")?.integer(in: 1...1 << 20) ?? plan.diskSize
-    plan.processors = try section.optional("processors")?.integer(in: 1...64) ?? plan.processors
-    let names: String? = try section.optional("names")?.choice(
+    patience = try section.value("ready_within", default: .duration(patience)).duration()
+    settling = try section.value("settle", default: .duration(settling)).duration()
+    plan.diskSize = try section.value("disk_mib", default: .integer(plan.diskSize)).integer(
+      in: 1...1 << 20)
+    plan.processors = try section.value("processors", default: .integer(plan.processors)).integer(
+      in: 1...64)
+    let names: String = try section.value("names", default: .text("ext4")).choice(
       of: "model", among: ["ext4", "strict"])
     plan.isExt4 = names != "strict"
     acceptedRefusals =
@@ -174,14 +177,16 @@ struct ServerOptions: Sendable {
 
   private mutating func read(supervision section: inout StrictObject) throws(ScenarioError) {
     let preemption: PreemptionMode =
-      try section.optional("preemption")?.preemption(ifTrue: .full, ifFalse: .off) ?? .starvation
+      try section.value("preemption", default: .text(PreemptionMode.starvation.rawValue))
+      .preemption(ifTrue: .full, ifFalse: .off)
     plan.breakpoints.preempts = preemption == .full || preemption == .swarm
     drawsInstruments = preemption == .swarm
     if preemption == .off { plan.breakpoints.slowNodes = 0..<0 }
-    plan.breakpoints.hasFailpoints = try section.optional("failpoints")?.boolean() ?? false
-    plan.hasTimerSlack = try section.optional("timer_slack")?.boolean() ?? false
-    let most: Int = Int(ExternalPrograms.mostRunsPerBoot)
-    runsPerBoot = UInt64(try section.optional("runs_per_boot")?.integer(in: 1...most) ?? 1)
+    plan.breakpoints.hasFailpoints = try section.value("failpoints", default: .flag(false))
+      .boolean()
+    plan.hasTimerSlack = try section.value("timer_slack", default: .flag(false)).boolean()
+    let most: UInt64 = UInt64(ExternalPrograms.mostRunsPerBoot)
+    runsPerBoot = try section.value("runs_per_boot", default: .integer(1)).integer(in: 1...most)
     var shared: Supervised = Supervised()
     shared.limits.spin = Nanoseconds.seconds(10).count
     try section.read([Supervised.switchingOption] + Supervised.limitOptions, into: &shared)
@@ -207,8 +212,8 @@ struct ServerOptions: Sendable {
     _ = try section.optional("workspace")?.text()
     _ = try section.optional("substitute")?.words()
     programs[programs.count - 1].hasRunnerVariables =
-      try section.optional("runner_variables")?.boolean() ?? false
-    let role: StrictValue? = section.optional("servers")
+      try section.value("runner_variables", default: .flag(false)).boolean()
+    let role: StrictValue? = section.optional("servers", otherwise: "the first role")
     let used: [String] = roles.filter { !cluster.nodes(of: $0).isEmpty }
     let chosen: String? = try role?.choice(of: "role", among: used) ?? used.first
     servers = chosen.map(cluster.nodes(of:))?.filter { !isSpare($0) } ?? []
@@ -218,7 +223,7 @@ struct ServerOptions: Sendable {
     guard let name else {
       _ = try section.required("count")
       try control.read(&section)
-      expectsConnections = try section.optional("must_connect")?.boolean() ?? false
+      expectsConnections = try section.value("must_connect", default: .flag(false)).boolean()
       ordinaryTests = try section.optional("ordinary_tests")?.object(OrdinaryTests.init)
       if let value = section.optional("checker") { try read(checker: value) }
       return
@@ -235,7 +240,7 @@ struct ServerOptions: Sendable {
     try section.read(known.filter { !["recovery", "topology"].contains($0.name) }, into: &options)
     if let http { options.http = try HTTPMapping(http, for: options) }
     options.heal = chaos
-    options.pacing = try section.optional("pacing")?.choice(of: "pacing") ?? .steady
+    options.pacing = try section.value("pacing", default: .text("steady")).choice(of: "pacing")
     end = max(end, LocalTime(nanoseconds: (chaos + options.probingTime).count))
     clients = .drivers(options)
   }

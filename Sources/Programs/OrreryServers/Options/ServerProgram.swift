@@ -103,7 +103,8 @@ struct ServerProgram: Hashable, Sendable {
       if own == nil {
         command = try section.required("command", example: #"["./start.sh"]"#).command()
       }
-      user = try section.optional("user")?.userName() ?? user
+      user =
+        try section.optional("user", otherwise: "the image's, or else \(user)")?.userName() ?? user
     }
     try readVariables(in: &section, hasWorkspace: hasWorkspace)
     try section.optional("disk")?.addFolders(to: &layout)
@@ -112,10 +113,11 @@ struct ServerProgram: Hashable, Sendable {
     files = try section.optional("files")?.files(placingIn: &layout) ?? []
     try section.readProtections(into: &layout)
     secretFiles = try (section.optional("secret_files")?.words() ?? []) + layout.secretSources
-    stopSignal = try section.optional("stop_signal")?.choice(of: "signal")
+    stopSignal = try section.optional("stop_signal", otherwise: "the image's, or else SIGTERM")?
+      .choice(of: "signal")
     (marks, functionMarks) = try section.optional("marks")?.marks() ?? ([], [])
     networkOwner = try section.optional("network_of")?.text()
-    layout.hostname = try section.optional("hostname")?.hostName()
+    layout.hostname = try section.optional("hostname", otherwise: "the node's name")?.hostName()
     aliases =
       try section.optional("aliases")?.list { (name) throws(ScenarioError) in try name.hostName() }
       ?? []
@@ -134,9 +136,10 @@ struct ServerProgram: Hashable, Sendable {
       throw try section.required("env_file").failure(
         "env_file needs an image, or a server's workspace", hint: "use env or inherit")
     }
-    inherited = try section.optional("inherit")?.list { (name) throws(ScenarioError) in
-      try name.inheritedName()
-    }
+    inherited = try section.optional("inherit", otherwise: "the variables that configure runtimes")?
+      .list { (name) throws(ScenarioError) in
+        try name.inheritedName()
+      }
   }
 
   init(ofServer section: inout StrictObject, on nodes: [NodeID], after roles: [String])
@@ -161,12 +164,18 @@ struct ServerProgram: Hashable, Sendable {
     afterStart = try section.optional("after_start")?.roles(among: roles) ?? []
     let policy: RestartPolicy? = try section.optional("restart_policy")?.object(RestartPolicy.init)
     restartPolicy = policy ?? restartPolicy
-    restarts = try section.optional("restart")?.boolean() ?? (policy != nil)
-    restartsAfterSuccess = try section.optional("restart_after_success")?.boolean() ?? restarts
-    let preemption: RolePreemption? = try section.optional("preemption")?
-      .preemption(ifTrue: .inherit, ifFalse: .exempt)
+    restarts =
+      try section.optional("restart", otherwise: "true if there is a restart_policy")?.boolean()
+      ?? (policy != nil)
+    restartsAfterSuccess =
+      try section.optional("restart_after_success", otherwise: "the value of restart")?.boolean()
+      ?? restarts
+    let preemption: RolePreemption = try section.value(
+      "preemption", default: .text(RolePreemption.inherit.rawValue)
+    )
+    .preemption(ifTrue: .inherit, ifFalse: .exempt)
     isPreempted = preemption != .exempt
-    grace = try section.optional("stop_grace")?.duration()
+    grace = try section.optional("stop_grace", otherwise: "the fault's grace")?.duration()
     leaderLine = try section.optional("leader")?.text()
     invariants = try section.optional("invariants")?.object(RoleInvariants.init) ?? invariants
     actions = try RoleActions(&section, of: nodes)

@@ -31,12 +31,18 @@ extension StrictObject {
   }
 
   mutating func readMachine(into layout: inout NodeLayout) throws(ScenarioError) {
-    layout.settings.memory = try optional("memory_mib")?.integer(in: 1...1 << 20)
-    layout.settings.processors = try optional("processors")?.integer(in: 1...64)
-    layout.settings.descriptors = try optional("descriptors")?.integer(in: 16...1 << 20)
+    layout.settings.memory = try optional("memory_mib", otherwise: "system.options.memory_mib")?
+      .integer(in: 1...1 << 20)
+    layout.settings.processors = try optional("processors", otherwise: "system.options.processors")?
+      .integer(in: 1...64)
+    // CSupervisor.c sets the default.
+    layout.settings.descriptors = try optional("descriptors", otherwise: "4096")?.integer(
+      in: 16...1 << 20)
     layout.settings.extraHosts = try optional("extra_hosts")?.hostLines() ?? []
     for (key, field) in [("init", \NodeOptions.hasInit), ("stdin_open", \.keepsInputOpen)] {
-      guard let value = optional(key) else { continue }
+      guard let value = optional(key, otherwise: "false with an image, or else true") else {
+        continue
+      }
       layout.settings[keyPath: field] = try value.boolean()
       guard layout.image == nil else { continue }
       throw value.failure(
@@ -76,10 +82,12 @@ extension StrictValue {
         var export: VolumeExport = VolumeExport(of: name)
         try all.required(name).object { (options) throws(ScenarioError) in
           export.lease = max(
-            try options.optional("lease")?.duration().count ?? export.lease,
+            try options.value("lease", default: .duration(Nanoseconds(export.lease))).duration()
+              .count,
             Nanoseconds.seconds(1).count)
           export.attributeTimeout =
-            try options.optional("actimeo")?.duration().count ?? export.attributeTimeout
+            try options.value("actimeo", default: .duration(Nanoseconds(export.attributeTimeout)))
+            .duration().count
         }
         exports.append(export)
       }

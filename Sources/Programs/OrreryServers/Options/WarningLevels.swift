@@ -11,8 +11,9 @@ struct WarningLevels: Sendable {
     self = try value.object { (section) throws(ScenarioError) in
       var levels: WarningLevels = WarningLevels()
       for name in RunWarning.Name.allCases {
-        let level: String? = try section.optional(name.rawValue)?.choice(
-          of: "severity", among: ["warn", "fail"])
+        let level: String? = try section.optional(
+          name.rawValue, otherwise: "decided by the evidence")?.choice(
+            of: "severity", among: ["warn", "fail"])
         if let level { levels.stated.append((name, level == "fail")) }
       }
       return levels

@@ -19,11 +19,12 @@ package struct VariationOptions: Sendable {
   private(set) var overload: Nanoseconds?
 
   init(_ section: inout StrictObject) throws(ScenarioError) {
-    let varied: [Variation] = try section.optional("vary")?.variations() ?? Variation.allCases
+    let varied: [Variation] =
+      try section.optional("vary", otherwise: "all variations")?.variations() ?? Variation.allCases
     let pinned: [Variation] = try section.optional("pin")?.variations() ?? []
     choice.varied = Variation.allCases.filter { varied.contains($0) && !pinned.contains($0) }
     latestDate = try section.optional("latest_date")?.startDate().time
-    stallBudget = try section.optional("stall_budget")?.stallLength() ?? stallBudget
+    stallBudget = try section.value("stall_budget", default: .duration(stallBudget)).stallLength()
     overload = try section.optional("overload")?.stallLength()
     choice.stalls = try section.optional("stalls")?.list { (value) throws(ScenarioError) in
       guard let stall = FixedStall(try value.text()) else {

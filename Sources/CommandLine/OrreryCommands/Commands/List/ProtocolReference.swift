@@ -69,7 +69,9 @@ struct ProtocolReference: Encodable {
         return [Option(name: name, allowed: "\(key.form)", default: text(of: key))]
       }
       guard let first = inner.first,
-        inner.allSatisfy({ $0.form == first.form && $0.form.keys.isEmpty && $0.defaultValue == nil }
+        inner.allSatisfy({
+          $0.form == first.form && $0.form.keys.isEmpty && $0.writtenDefault == nil
+        }
         )
       else { return options(in: inner, below: name + ".") }
       let allowed = "{ \(inner.map(\.name).joined(separator: ", ")) }, each \(first.form)"
@@ -78,6 +80,6 @@ struct ProtocolReference: Encodable {
   }
 
   private static func text(of key: ValueForm.Key) -> String? {
-    key.defaultValue.map(JSON5Writer.line)
+    key.writtenDefault.map(JSON5Writer.line)
   }
 }

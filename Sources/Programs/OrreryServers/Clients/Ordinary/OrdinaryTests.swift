@@ -23,11 +23,11 @@ struct OrdinaryTests: Sendable {
   init(_ section: inout StrictObject) throws(ScenarioError) {
     count = try section.optional("count")?.integer(in: 0...1 << 30) ?? count
     activity = (try section.optional("activity")?.integer(in: 1...1 << 40) as Int?).map(UInt64.init)
-    repeats = try section.optional("repeat")?.boolean() ?? repeats
+    repeats = try section.value("repeat", default: .flag(repeats)).boolean()
     unrepeatable = try section.optional("unrepeatable")?.words() ?? []
     failing = try section.optional("failing")?.words() ?? []
     skipped = try section.optional("skipped")?.integer(in: 0...1 << 30)
-    isStrict = try section.optional("strict")?.boolean() ?? isStrict
+    isStrict = try section.value("strict", default: .flag(isStrict)).boolean()
   }
 }
 
