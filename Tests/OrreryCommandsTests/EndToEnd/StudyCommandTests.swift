@@ -84,6 +84,16 @@ import Testing
     #expect(result.output.contains("[main-1 ") && result.lines.last?.hasPrefix("[main ") ?? false)
   }
 
+  @Test func `branches are compared in the words of the state view`() throws {
+    try workbench.write(
+      "goto 200\nfork other\ncrash n1 for 1s\nstep 300\ncompare main\n", to: "script.txt")
+    let result = try workbench.orrery("study raft/steady --script script.txt")
+    let rows: [[Substring]] = result.lines.map { $0.split(separator: " ") }
+    #expect(rows.contains(["n1", "status", "down", "up"]))
+    #expect(rows.contains { $0.starts(with: ["n2", "commit", "index"]) })
+    #expect(!result.output.contains("lastRead"))
+  }
+
   @Test func `a script ends at the first command that makes no sense, and says where`() throws {
     try workbench.write("step\n\n# a comment\nstpe 3\nstep\n", to: "script.txt")
     let result = try workbench.orrery("study raft/steady --script script.txt")

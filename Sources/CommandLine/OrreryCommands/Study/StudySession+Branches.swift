@@ -82,22 +82,45 @@ extension StudySession {
     return lines + differences(to: other)
   }
 
-  /// The fields that machines have otherwise in another branch.
+  /// What the servers show otherwise in another branch, in the words of `state`.
   private func differences(to other: Branch) -> [String] {
-    let rows = cluster.servers.flatMap { node -> [[String]] in
-      let (own, others) = (world.state(of: node), other.run.world.state(of: node))
-      return own.compactMap { field in
-        let text = others.first { $0.name == field.name }?.text ?? "-"
-        let room = (width - 30) / 2
-        return text == field.text
-          ? nil
-          : [
-            "\(field.name)@\(node)", TextLayout.truncated(field.text, to: room),
-            TextLayout.truncated(text, to: room),
-          ]
+    let room: Int = (width - 30) / 2
+    let rows: [[String]] = cluster.servers.flatMap { node -> [[String]] in
+      var (own, others) = (world.facts(of: node), other.run.world.facts(of: node))
+      // A server that is down has nothing else to compare.
+      let isUp: [Bool] = [world, other.run.world].map { $0.status(of: node) != .down }
+      if isUp[0] != isUp[1] {
+        (own, others) = (
+          [("status", isUp[0] ? "up" : "down")], [("status", isUp[1] ? "up" : "down")]
+        )
+      }
+      let names: [String] = (own + others).map(\.name).reduce(into: []) {
+        if !$0.contains($1) { $0.append($1) }
+      }
+      return names.compactMap { name in
+        let values: [String] = [own, others].map { $0.first { $0.name == name }?.value ?? "-" }
+        guard values[0] != values[1] else { return nil }
+        return ["\(node) \(name)"] + values.map { TextLayout.truncated($0, to: room) }
       }
     }
-    guard !rows.isEmpty else { return ["the servers have the same state in both"] }
-    return TextLayout.columns([["", state.branch.name, other.name]] + rows).map(\.trimmingBlanks)
+    guard rows.isEmpty else {
+      return TextLayout.columns([["", state.branch.name, other.name]] + rows).map(\.trimmingBlanks)
+    }
+    let differing: NodeID? = cluster.servers.first {
+      world.state(of: $0) != other.run.world.state(of: $0)
+    }
+    guard let differing else { return ["the servers have the same state in both"] }
+    return ["the servers differ only in internal fields, which state \(differing) shows"]
+  }
+}
+
+extension Simulator {
+  /// What an operator would see of a node; its raw fields only if it has no view.
+  fileprivate func facts(of node: NodeID) -> [StateView.Fact] {
+    guard let view = stateView(of: node) else { return state(of: node).map { ($0.name, $0.text) } }
+    let logs: [StateView.Fact] = view.logs.map { log in
+      ("\(log.name), last index", log.indices.last?.description ?? "none")
+    }
+    return [("role", view.role)] + view.facts + view.rows + logs
   }
 }
