@@ -111,11 +111,12 @@ import Testing
     #expect(!result.output.isEmpty)
   }
 
-  /// The manual has only their summaries.
   @Test func `the list of faults has the semantics and keys of every kind`() throws {
     let listed = try workbench.orrery("list faults").output.filter { !$0.isWhitespace }
     for kind in FaultKind.allCases {
-      for text in [kind.guide.summary, kind.guide.semantics] + kind.details {
+      for text in [kind.guide.summary, kind.guide.semantics, kind.evidence]
+        + (kind.drawn + kind.scripted).map(\.meaning)
+      {
         #expect(listed.contains(text.filter { !$0.isWhitespace }), "\(kind.rawValue): \(text)")
       }
     }

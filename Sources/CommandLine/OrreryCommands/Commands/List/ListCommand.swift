@@ -77,14 +77,7 @@ struct ListCommand {
         throw Self.misuse("schema is JSON already", hint: "omit --json and --plain")
       }
       StandardOutput.write(ScenarioSchema.text(for: context.product.systems))
-    case .faults:
-      try list(
-        FaultKind.allCases.map {
-          ListItem(
-            name: $0.rawValue, summary: $0.guide.summary, details: [$0.guide.semantics] + $0.details
-          )
-        })
-      context.hint("\nEvery kind takes every, lasts and victims; see docs/reference/faults.md.")
+    case .faults: try listFaults()
     case .failures: try list(KeptFindings().all.map { ListItem(name: $0, summary: $1) })
     case .formats:
       try list(HistoryFormat.allCases.map { ListItem(name: $0.rawValue, summary: $0.summary) })
@@ -163,6 +156,24 @@ struct ListCommand {
       A default of - means unset. Defaults are for three nodes per role, and not every
       combination of values is valid. \(Program.name) list rules NAME describes the invariants.
       """)
+  }
+
+  private func listFaults() throws(CommandFailure) {
+    let items: [ListItem] = try selected(from: FaultKind.allCases) { ($0.rawValue, []) }.map {
+      ListItem(
+        name: $0.rawValue, summary: $0.guide.summary, details: [$0.guide.semantics] + $0.details,
+        fault: FaultReference($0))
+    }
+    guard isForPeople else { return write(items) }
+    guard pattern != nil || !isTooLong(items.count) else {
+      write(items.map { ListItem(name: $0.name, summary: $0.summary) })
+      return context.hint(
+        "\n\(Program.name) list faults NAME shows a fault's exact semantics, keys and defaults.")
+    }
+    for (place, item) in items.enumerated() {
+      if place > 0 { context.print() }
+      text.writeFault(item)
+    }
   }
 
   private func listRules() throws(CommandFailure) {

@@ -11,6 +11,8 @@ struct ListItem: Encodable {
   var failure: [String]?
   /// What a scenario can set and check, for a protocol that a pattern selected.
   var reference: ProtocolReference?
+  /// The semantics and keys of a kind of fault.
+  var fault: FaultReference?
 }
 
 extension ListItem {

@@ -78,6 +78,27 @@ struct ListText {
     names(reference.marks)
   }
 
+  func writeFault(_ item: ListItem) {
+    guard let fault = item.fault else { return write([item]) }
+    heading(item.name)
+    paragraph(item.summary)
+    paragraph(fault.semantics)
+    if fault.needs_real_servers { paragraph("Only real servers can have this fault.") }
+    paragraph("Reports count its effects as \(fault.evidence).")
+    heading("\nas a random fault: faults: { \"\(item.name)\": { KEYS } }")
+    table(fault.random)
+    heading("\nas a scripted fault: faults: { script: [{ do: \"\(item.name)\", KEYS }] }")
+    table(fault.scripted)
+  }
+
+  private func table(_ keys: [FaultReference.Key]) {
+    rows(
+      keys.map { key in
+        let usual: String = key.default.map { "default: \($0)" } ?? "required"
+        return ([key.name], "\(key.meaning) (\(key.allowed); \(usual))")
+      })
+  }
+
   private func table(_ options: [ProtocolReference.Option]) {
     let body = options.map { option in
       let standard = option.default ?? "-"
