@@ -52,6 +52,8 @@ package enum HostFault: Hashable, Sendable {
   case dropConnection(Connections)
   /// Breaks a connection before the answer to one request, which has the text if there is one.
   case loseReply(Connections, request: String?)
+  /// Holds one request, which has the text if there is one, until its retry has been answered.
+  case holdRequest(Connections, request: String?)
   /// Hits a share of the requests that the node serves; nil for only one.
   case failHTTP(Connections, request: String?, share: PerMillion?, with: HTTPFailure)
   case loseDatagrams(Connections, loss: PerMillion, reordering: PerMillion, duplication: PerMillion)
@@ -69,6 +71,7 @@ package enum HostEffect: String, CaseIterable, Sendable {
   case connectionsReset = "connections-reset"
   case connectionsDropped = "connections-dropped"
   case repliesLost = "replies-lost"
+  case requestsHeld = "requests-held"
   case movedNamesResolved = "moved-names-resolved"
   case lookupsFailed = "lookups-failed"
   case segmentsThrottled = "segments-throttled"
@@ -117,7 +120,7 @@ package protocol StrikableHosts: Hosts {
   func begin(_ fault: HostFault, at node: NodeID)
   /// Takes back one fault that has begun, whether or not it has struck; the heal does that for all.
   func end(_ fault: HostFault, at node: NodeID)
-  /// Ends the delays of HTTP responses, which outlast their faults; returns the nodes that had any.
+  /// Ends the delays of HTTP responses and of late requests, which outlast their faults; returns the nodes that had any.
   func releaseResponses() -> [NodeID]
   /// What faults have done since this was asked last: after the calls above, and after a handler with a mark.
   func takeStrikes() -> [HostStrike]

@@ -52,7 +52,7 @@ enum AdversarialPreset {
   )] {
     let kinds: [FaultKind] = [
       .cut, .clog, .crash, .powerLoss, .pause, .stalledDisk, .tornWrite, .fullDisk, .syncError,
-      .connectionReset, .gracefulStop,
+      .connectionReset, .gracefulStop, .lateRequest,
     ]
     return kinds.map { kind in
       let share: Int64 = written[[kind.rawValue, "every"]] == nil ? 2 : 10

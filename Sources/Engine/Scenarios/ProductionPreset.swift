@@ -112,6 +112,7 @@ struct ProductionPreset {
       (.connectionLimit, rhythm(every: 50, lasts: (1, 20))),
       (.httpError, rhythm(every: 8)), (.httpDelay, rhythm(every: 20)),
       (.httpTruncation, rhythm(every: 15)), (.datagramLoss, rhythm(every: 8, lasts: (1, 20))),
+      (.lateRequest, rhythm(every: 15)),
     ]
   }
 

@@ -18,7 +18,8 @@ struct Impact {
 
   /// The kinds of fault that strike single connections, and nothing else.
   private static let ofConnections: [FaultKind] = [
-    .connectionReset, .connectionDrop, .lostReply, .httpError, .httpDelay, .httpTruncation,
+    .connectionReset, .connectionDrop, .lostReply, .lateRequest, .httpError, .httpDelay,
+    .httpTruncation,
   ]
   /// The kinds of fault that have no effect unless a program runs into them while they last.
   private static let waiting: [FaultKind] =

@@ -101,6 +101,9 @@ package final class Connection {
     if !bytes.isEmpty { wakeUps.input += 1 }
   }
 
+  /// Takes back what the program has not read yet.
+  func withdrawInput() -> [UInt8] { inflow.bytes.take(after: 0) }
+
   /// Wakes the reader as if more bytes had arrived.
   func announceInput() { wakeUps.input += 1 }
 

@@ -45,6 +45,27 @@ struct Dialogue {
     return request.isEmpty ? answered : Array(request.prefix(Self.kept.head))
   }
 
+  /// Whether the server has read a part of a request of which more may follow.
+  var isWithinRequest: Bool { !request.isEmpty }
+
+  /// The request that the server would have after reading all of a queue; nil for a part of a frame or a handshake.
+  func request(completedBy queue: ByteQueue) -> [UInt8]? {
+    var trial: Dialogue = self
+    trial.flow = nil
+    trial.read(queue.count, of: queue, at: time)
+    guard let tracker = trial.calls else {
+      let isHandshake: Bool =
+        tls == nil
+        && (TLSRecords(openedBy: trial.request) != nil || TLSRecords.isPrelude(trial.request))
+      let isNew: Bool = trial.request != request && trial.opening == nil
+      return isNew && !isHandshake ? trial.request : nil
+    }
+    guard tracker.requestCount > calls?.requestCount ?? 0, let call = tracker.latest else {
+      return nil
+    }
+    return RequestText.bytes(named: call.text, with: call.bytes)
+  }
+
   /// The program reads the first bytes of a queue.
   mutating func read(_ count: Int, of queue: ByteQueue, at now: Int64) {
     guard count > 0 else { return }

@@ -50,6 +50,7 @@ extension Middlebox.Order {
       case .reset: "connections-reset"
       case .drop: "connections-dropped"
       case .lostReply: "replies-lost"
+      case .lateRequest: "requests-held"
       case .httpError: "http-errors"
       case .httpDelay: "http-delays"
       case .httpTruncation: "http-truncations"

@@ -23,7 +23,7 @@ public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
     .gracefulStop, .processKill, .command, .connectionReset, .connectionDrop, .lostReply,
     .nameMove, .dnsFailure, .throttle,
     .processPause, .deployment, .descriptorExhaustion, .connectionLimit,
-    .httpError, .httpDelay, .httpTruncation, .datagramLoss,
+    .httpError, .httpDelay, .httpTruncation, .datagramLoss, .lateRequest,
   ]
 
   /// The name that scenarios use.

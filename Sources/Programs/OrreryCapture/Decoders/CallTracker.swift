@@ -25,6 +25,8 @@ package struct CallTracker {
   private var buffers: [[UInt8]] = [[], []]
   private var open: [Int: Call] = [:]
   package private(set) var latest: Call?
+  /// How often `latest` has changed.
+  package private(set) var requestCount: Int = 0
 
   package var awaitsReply: Bool { !open.isEmpty }
 
@@ -65,6 +67,7 @@ package struct CallTracker {
       let earlier: [UInt8] = call?.bytes ?? []
       latest = Call(text: text, bytes: earlier + frames.prefix(Self.keptBytes - earlier.count))
       open[id] = latest
+      requestCount += 1
     }
     if start > 0 { buffers[side].removeFirst(start) }
     return answered

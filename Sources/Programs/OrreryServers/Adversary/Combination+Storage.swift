@@ -5,7 +5,7 @@ import Simulation
 extension Combination {
   static let ofStorage: [Combination] = [
     crashPoint, lossAfterWrite, crashInRecovery, syncError, fullDisk, shutdown, interruptedAction,
-    brokenConnection, mixed,
+    brokenConnection, lateRequest, mixed,
   ]
 
   /// How many disk steps of a recovery pass before the second restart.
@@ -27,6 +27,8 @@ extension Combination {
   private static let eventsBeforeLoss: [Int] = [1, 4, 8]
   /// How many rare events may precede a disk error, so that the error may hit maintenance and not an ordinary write.
   private static let eventsBeforeDiskError: [Int] = [1, 2, 4]
+  /// Enough writes for a late request to be chosen, retried and overtaken.
+  private static let writesBesideLateRequest: Int = 24
   /// How many faults the combination `mixed` has.
   ///
   /// More would seldom be needed for a bug, and would keep the cluster from serving.
@@ -124,6 +126,16 @@ extension Combination {
       .wait(.diskSteps(1), .one, .brief), .hold(.fault(.connectionReset), .one),
       .hold(dice.pick(.cutFromClients, .pause, .stall), .one),
       .wait(.time, .all, dice.pick(.brief, .brief, .lease)),
+    ]
+  }
+
+  /// Lets writes overtake a request, to expose missing idempotence and fencing.
+  private static let lateRequest: Combination = Combination(
+    name: "late-request", weights: (2, 2), needs: [.fault(.lateRequest)]
+  ) { dice in
+    [
+      .hold(.fault(.lateRequest), dice.pick(.leader, .all)),
+      .wait(.writes(writesBesideLateRequest), .all, .long),
     ]
   }
 

@@ -16,6 +16,7 @@ final class Aftermath {
   /// However long these last, they refuse no series of retries.
   private static let brief: [FaultKind] = [
     .clock, .clockStep, .processKill, .command, .connectionReset, .connectionDrop, .lostReply,
+    .lateRequest,
     .nameMove,
   ]
 

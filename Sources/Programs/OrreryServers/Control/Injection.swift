@@ -19,7 +19,8 @@ struct Injection {
   static let patience: Nanoseconds = .seconds(5)
   /// The kinds that have nothing left to do once they have hit.
   private static let singleStrikes: [FaultKind] = [
-    .processKill, .command, .connectionReset, .connectionDrop, .lostReply, .deployment,
+    .processKill, .command, .connectionReset, .connectionDrop, .lostReply, .lateRequest,
+    .deployment,
   ]
   /// What shows at once that a fault is in force, although its evidence comes later.
   private static let signs: [FaultEvidence.Effect] = [
@@ -101,7 +102,8 @@ struct Injection {
         || node.faults.orders.contains { $0.command == nil && !$0.hasStruck }
     }
     holdsResponse =
-      kind == .httpDelay && victims.contains { nodes[$0.denseIndex].host.holdsResponse }
+      [.httpDelay, .lateRequest].contains(kind)
+      && victims.contains { nodes[$0.denseIndex].host.holdsResponse }
     isOver =
       kind.isPermanent || state.hasHealed
       || !holdsResponse

@@ -20,7 +20,8 @@ extension ServerSession: StrikableHosts {
         if outcome.isSuccess { node.strikes.append(HostStrike(.commandsRun, at: id, text: nil)) }
       }
       node.faults.begin(fault, command: command)
-    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups, .failHTTP,
+    case .resetConnection, .dropConnection, .loseReply, .holdRequest, .moveName, .failLookups,
+      .failHTTP,
       .loseDatagrams:
       begin(networkFault: fault, at: node)
     }
@@ -32,7 +33,8 @@ extension ServerSession: StrikableHosts {
     case .pauseProcesses: node.pause.end()
     case .exhaust(let resource): node.shortages.end(resource)
     case .killProcess, .command, .deploy: if node.faults.end(fault) { collectStrikes(of: node) }
-    case .resetConnection, .dropConnection, .loseReply, .moveName, .failLookups, .failHTTP,
+    case .resetConnection, .dropConnection, .loseReply, .holdRequest, .moveName, .failLookups,
+      .failHTTP,
       .loseDatagrams:
       end(networkFault: fault, at: node)
     }

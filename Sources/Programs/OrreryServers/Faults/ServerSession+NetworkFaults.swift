@@ -57,6 +57,7 @@ extension ServerSession {
         case .connection(.reset): .connectionsReset
         case .connection(.drop): .connectionsDropped
         case .connection(.lostReply): .repliesLost
+        case .connection(.lateRequest): .requestsHeld
         case .connection(.httpError): .httpErrors
         case .connection(.httpDelay): .httpDelays
         case .connection(.httpTruncation): .httpTruncations
@@ -77,6 +78,7 @@ extension ConnectionFault {
     case .resetConnection(let which): self.init(.reset, of: which, request: nil)
     case .dropConnection(let which): self.init(.drop, of: which, request: nil)
     case .loseReply(let which, let request): self.init(.lostReply, of: which, request: request)
+    case .holdRequest(let which, let request): self.init(.lateRequest, of: which, request: request)
     case .pauseProcesses, .deploy, .exhaust: return nil
     case .failHTTP(let which, let request, let share, let failure):
       self.init(Kind(failure), of: which, request: request, share: share)

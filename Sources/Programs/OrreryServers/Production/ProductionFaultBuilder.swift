@@ -43,7 +43,7 @@ struct ProductionFaultBuilder {
 
   let targets: Targets
   let dice: Dice
-  /// The verb of the request whose reply an aimed `lost-reply` is to lose, if it is known.
+  /// The verb of the request that an aimed `lost-reply` or `late-request` is to hit, if it is known.
   var request: String?
 
   private var scope: PlacerScope { targets.scope }
@@ -156,14 +156,15 @@ struct ProductionFaultBuilder {
       let callers: [NodeID] = targets.httpCallers(of: node)
       return share + (callers.isEmpty ? [] : [("peer", .nodes(callers))])
     }
-    guard [.connectionReset, .connectionDrop, .lostReply].contains(kind), let link else {
+    let isOfRequest: Bool = [.lostReply, .lateRequest].contains(kind)
+    guard isOfRequest || [.connectionReset, .connectionDrop].contains(kind), let link else {
       return []
     }
     let peer: NodeID = link.server == node.id ? link.caller : link.server
     let ends: Keys = [("peer", .nodes([peer])), ("port", .integer(Int64(link.port)))]
-    // Without a pick, the first matching request loses its reply.
+    // Without a pick, the first matching request is hit.
     return ends
-      + (kind == .lostReply
+      + (isOfRequest
         ? [("pick", .integer(0))] + (request.map { [("request", .text($0))] } ?? []) : [])
   }
 

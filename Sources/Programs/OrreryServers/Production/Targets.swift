@@ -20,7 +20,10 @@ struct Targets {
   static let ofHTTP: [FaultKind] = [.httpError, .httpDelay, .httpTruncation]
   /// The kinds that may hit a mock of an outside service: those of the network and of HTTP.
   private static let ofMocks: [FaultKind] =
-    ofHTTP + [.lostReply, .connectionReset, .connectionDrop, .connectionLimit, .cut, .throttle]
+    ofHTTP + [
+      .lostReply, .lateRequest, .connectionReset, .connectionDrop, .connectionLimit, .cut,
+      .throttle,
+    ]
 
   let cluster: Cluster
   let activity: ActivityMonitor
@@ -53,7 +56,7 @@ struct Targets {
     case .datagramLoss: return graph.datagramUsers.contains(node.id) ? Self.full : 0
     case .httpError, .httpDelay, .httpTruncation:
       return httpCallers(of: node).isEmpty && !node.program.isMock ? 0 : Self.full
-    case .lostReply, .connectionLimit:
+    case .lostReply, .lateRequest, .connectionLimit:
       return weight(of: graph.links.filter { $0.server == node.id })
     case .connectionReset, .connectionDrop:
       // A connection may have been idle since the boot.

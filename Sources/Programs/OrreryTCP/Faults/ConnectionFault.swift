@@ -3,7 +3,7 @@ package struct ConnectionFault: Hashable, Sendable {
   package typealias PerMillion = UInt64
 
   package enum Kind: Hashable, Sendable {
-    case reset, drop, lostReply
+    case reset, drop, lostReply, lateRequest
     case httpError(HTTPError)
     case httpDelay(nanoseconds: Int64)
     case httpTruncation
@@ -41,7 +41,7 @@ package struct ConnectionFault: Hashable, Sendable {
   var needsPlaintext: Bool {
     switch kind {
     case .httpError, .httpDelay, .httpTruncation: true
-    case .lostReply: request != nil
+    case .lostReply, .lateRequest: request != nil
     case .reset, .drop, .datagramLoss: false
     }
   }

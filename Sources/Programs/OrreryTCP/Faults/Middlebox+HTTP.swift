@@ -72,7 +72,7 @@ extension Middlebox {
       case .httpError(let error): return error.isAfter == isAnswered
       case .httpDelay, .httpTruncation: return isAnswered
       case .lostReply: return isAnswered && proxy.connection.isLocal
-      case .reset, .drop, .datagramLoss: return false
+      case .reset, .drop, .lateRequest, .datagramLoss: return false
       }
     }
   }

@@ -28,6 +28,7 @@ extension Middlebox {
         let kind: RequestCensus.Kind = census.add(
           exchange, with: effect, from: connection.remote.node, to: connection.local.port,
           at: stack.now)
+        noteAnswer(to: exchange.request, of: kind, on: connection, at: stack.now)
         let place: Int? = orders.firstIndex { order in
           order.fault.kind == .lostReply && !order.hasStruck
             && isTarget(connection, of: order.fault)
@@ -45,9 +46,10 @@ extension Middlebox {
     {
       orders[place].hasMetTLS = true
       let server: String = "\(name(of: connection.local)):\(connection.local.port)"
+      let fault: String = order.fault.kind == .lateRequest ? "late-request" : "lost-reply"
       let text: String =
-        order.fault.kind == .lostReply
-        ? "the request of a lost-reply cannot match at \(server), which speaks TLS; remove "
+        order.fault.request != nil && [.lostReply, .lateRequest].contains(order.fault.kind)
+        ? "the request of a \(fault) cannot match at \(server), which speaks TLS; remove "
           + "request, or turn TLS off there (for a mock, use stands_for)"
         : "HTTP faults cannot hit \(server), which speaks TLS; if that is HTTPS, serve plain "
           + "HTTP there (for a mock, use stands_for)"

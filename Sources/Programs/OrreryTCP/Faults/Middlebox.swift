@@ -46,6 +46,7 @@ package final class Middlebox {
   /// Of HTTP requests as they arrive, before any effect or reply.
   var httpCensus: RequestCensus = RequestCensus()
   var delays: [Delay] = []
+  var heldRequests: [HeldRequest] = []
   package var endsDelays: Bool = false
   /// In the order of their times.
   var lateDatagrams: [(time: Int64, datagram: Segment)] = []
@@ -64,13 +65,19 @@ package final class Middlebox {
   }
 
   package var deadline: Int64 {
-    severances.reduce(lateDatagrams.first?.time ?? .max) { min($0, $1.deadline) }
+    let held: Int64 = heldRequests.reduce(lateDatagrams.first?.time ?? .max) {
+      min($0, $1.deadline)
+    }
+    return severances.reduce(held) { min($0, $1.deadline) }
   }
 
-  package var holdsResponse: Bool { !delays.isEmpty }
+  /// Whether it holds a response or a request, which the heal releases.
+  package var holdsResponse: Bool { !delays.isEmpty || !heldRequests.isEmpty }
 
   /// What it has held for the node is lost with the power.
   package func losePower() {
+    for held in heldRequests { abandon(held, at: held.deadline) }
+    heldRequests = []
     delays = []
     lateDatagrams = []
   }
@@ -89,6 +96,9 @@ package final class Middlebox {
   /// Whether a segment from the network reaches the node.
   package func admit(_ segment: Segment) -> Bool {
     guard let place = severances.firstIndex(where: { $0.flow.has(segment) }) else {
+      if heldRequests.contains(where: { $0.flow.has(segment) }) {
+        return ![.fin, .reset].contains(segment.kind)
+      }
       return !forgotten.contains { $0.has(segment) }
     }
     return severances[place].admit(segment)
@@ -107,11 +117,11 @@ package final class Middlebox {
         connection.pace(at: connection.remote.node.flatMap { rates[$0] })
       }
     }
-    var hasReset: Bool = false
+    var hasNews: Bool = holdRequests(of: stack)
     for place in severances.indices where severances[place].expire(at: stack.now) {
-      hasReset = true
+      hasNews = true
     }
-    return hasReset
+    return hasNews
   }
 
   /// Called after the node's programs have run; returns what goes into the network.
@@ -156,7 +166,7 @@ package final class Middlebox {
   func isBroken(_ connection: Connection) -> Bool {
     let flow: Flow = Flow(of: connection)
     return connection.proxy?.hasEnded == true || forgotten.contains(flow)
-      || severances.contains { $0.flow == flow }
+      || severances.contains { $0.flow == flow } || heldRequests.contains { $0.flow == flow }
   }
 
   func name(of endpoint: Endpoint) -> String { endpoint.node.map { names[$0] } ?? "\(endpoint)" }

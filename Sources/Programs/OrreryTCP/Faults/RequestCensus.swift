@@ -1,6 +1,6 @@
 import Determinism
 
-/// The kinds of request that a server has answered, among which a lost reply chooses.
+/// The kinds of request that a server has answered, among which a lost reply or a late request chooses.
 ///
 /// A pick gives each family of requests a rank, and each kind within its family; the more a repetition may harm,
 /// the better the rank is likely to be. A reply is lost once no better kind is expected. So how often a kind occurs
@@ -107,6 +107,30 @@ struct RequestCensus {
     }
   }
 
+  /// The kind that a fault takes a request for before its reply is known: the best ranked of its family and peer.
+  func kind(
+    ofUnanswered request: [UInt8], from peer: Int?, to port: UInt16, for fault: ConnectionFault,
+    at now: Int64
+  ) -> Kind {
+    var trial: RequestCensus = self
+    let guess: Kind = trial.add(
+      Dialogue.Exchange(request: request, reply: [], place: 0, time: now), with: .none, from: peer,
+      to: port, at: now)
+    return kinds.filter { $0.family == guess.family && $0.peer == peer && $0.isExpected(at: now) }
+      .min {
+        Self.rank(of: $0.identity, weighing: $0.weight, for: fault)
+          < Self.rank(of: $1.identity, weighing: $1.weight, for: fault)
+      } ?? guess
+  }
+
+  /// The lower the better.
+  private static func rank(of identity: UInt64, weighing weight: UInt64, for fault: ConnectionFault)
+    -> UInt64
+  {
+    let draw: Draw = Randomness(seed: fault.pick).draw(.nodeChoice, 1, identity)
+    return (fault.pick == 0 ? 1 << 32 : draw.below(1 << 32)) / weight
+  }
+
   /// Whether a fault would rather wait for another kind that it covers.
   func expectsBetter(than kind: Kind, for fault: ConnectionFault, at now: Int64) -> Bool {
     let rivals: [Kind] = kinds.filter { rival in
@@ -114,8 +138,7 @@ struct RequestCensus {
         && fault.request.map(RequestText(rival.sample).contains) ?? true
     }
     let rank = { (identity: UInt64, weight: UInt64) -> UInt64 in
-      let draw: Draw = Randomness(seed: fault.pick).draw(.nodeChoice, 1, identity)
-      return (fault.pick == 0 ? 1 << 32 : draw.below(1 << 32)) / weight
+      Self.rank(of: identity, weighing: weight, for: fault)
     }
     // A kind that was seen once may differ from its family by a mere value, which will not come again.
     let siblings: [Kind] = rivals.filter { $0.family == kind.family && $0.count > 1 }

@@ -61,6 +61,9 @@ struct Severance {
     return own != nil && !segment.payload.isEmpty && !(notice.kind == .fin && isBeyond)
   }
 
+  /// Moves the time at which the node's own end is reset.
+  mutating func resetOwnEnd(at time: Int64) { own?.deadline = time }
+
   /// Resets the node's own end if that is due; returns whether it has.
   mutating func expire(at now: Int64) -> Bool {
     guard let (connection, deadline) = own, deadline <= now else { return false }

@@ -5,6 +5,7 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryRunners
 import Scenarios
+import Simulation
 import Text
 
 /// The scenario of `orrery test`; it holds no value of the user's environment.
@@ -73,7 +74,10 @@ struct TestScenario {
   mutating func addFaults(of preset: String, lasting length: Nanoseconds) {
     let chaos: Int = sequence(first: 2) { $0 * 2 }.first { $0 > length.count / 1_000_000 } ?? 0
     let isAimed: Bool = preset == Self.aimedPreset
-    let faults: Members = [("preset", .text(preset))] + (isAimed ? [("mix", .text("all"))] : [])
+    // A late request could arrive after its test's clean-up, and so fail the next test.
+    let faults: Members =
+      [("preset", .text(preset)), (FaultKind.lateRequest.rawValue, .flag(false))]
+      + (isAimed ? [("mix", .text("all"))] : [])
     let phases: Members = [
       ("chaos", .text(isAimed ? "test" : "\(chaos)ms")),
       ("quiet", .text("\(max(60_000, chaos * 4))ms")),
