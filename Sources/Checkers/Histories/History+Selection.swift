@@ -29,6 +29,9 @@ extension History {
     for (event, id) in events {
       let operation = operations[id.position]
       if event == operation.invokedAt {
+        if history.finalEvent == nil, event >= finalEvent ?? .max {
+          history.finalEvent = history.eventCount
+        }
         renamed[id] = history.invoke(operation.invocation, at: operation.invocationTime)
       } else if let open = renamed[id] {
         history.complete(

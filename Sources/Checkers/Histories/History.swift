@@ -8,6 +8,9 @@ public struct History: Sendable {
   /// The number of events (invocations and completions) so far.
   public private(set) var eventCount = 0
 
+  /// The first invocation of the test's final phase, by its place in the order of events; nil if none is marked.
+  package var finalEvent: Int?
+
   /// Creates an empty history.
   public init() {}
 

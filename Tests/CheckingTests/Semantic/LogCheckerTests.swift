@@ -27,7 +27,7 @@ struct LogCheckerTests {
   @Test func `a message above what was polled is unseen`() throws {
     let examination = try Examination(
       "log", sends + "1 invoke poll [[:poll]]\n1 ok poll [[:poll {:x [[0 1]]}]]")
-    #expect(examination.isValid)
+    #expect(examination.advice?.contains("no poll returned 2") == true)
     #expect(examination.fact("unseen") == .list([.list([.keyword("x"), .integer(2)])]))
   }
 
@@ -188,7 +188,7 @@ struct LogCheckerTests {
       1 ok txn [[:poll {:x [[0 1]]}] [:send :y [1 2]]]
       """
     for (lines, anomaly) in [(writes, "G0 0 1"), (mixed, "G1c 0 1")] {
-      #expect(try Examination("log", lines).isValid)
+      #expect(try Examination("log?unseen=allowed", lines).isValid)
       #expect(try anomalies(lines) == [anomaly])
       #expect(try Examination("log?writes=isolated", lines).isInvalid)
     }
@@ -237,7 +237,7 @@ struct LogCheckerTests {
       3 invoke poll/x
       3 ok poll/x [[0 3]]
       """
-    let examination = try Examination("log", lines)
+    let examination = try Examination("log?unseen=allowed", lines)
     #expect(examination.isValid)
     #expect(examination.anomalies == ["G0-realtime 0 1 2"])
     #expect(try Examination("log?writes=isolated", lines).isInvalid)

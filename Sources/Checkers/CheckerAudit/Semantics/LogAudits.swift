@@ -5,14 +5,49 @@ extension Audits {
   /// Partitioned logs.
   static var logChecker: [Audit] {
     [
-      .semantic("log", runs: Broker.runs) { history in
-        let subscribes = history.operations.contains { $0.invocation.function == "subscribe" }
-        return LogTwin(history).expectation(mayRebalance: subscribes, isolatesWrites: false)
+      .semantic("log", runs: Broker.runs, ending: \.withFinalPolls) { history in
+        let twin: LogTwin = LogTwin(history)
+        var expected = twin.expectation(mayRebalance: history.subscribes, isolatesWrites: false)
+        guard expected.answer != .invalid, twin.hasUnpolledCommit else { return expected }
+        expected.answer = history.finalEvent == nil ? .unknown : .invalid
+        return expected
       },
-      .semantic("log?rebalancing=never&writes=isolated", runs: Broker.runs) {
+      .semantic("log?unseen=allowed", runs: Broker.runs) {
+        LogTwin($0).expectation(mayRebalance: $0.subscribes, isolatesWrites: false)
+      },
+      .semantic("log?rebalancing=never&writes=isolated&unseen=allowed", runs: Broker.runs) {
         LogTwin($0).expectation(mayRebalance: false, isolatesWrites: true)
       },
     ]
+  }
+}
+
+extension History {
+  fileprivate var subscribes: Bool {
+    operations.contains { $0.invocation.function == "subscribe" }
+  }
+
+  /// The history with a new consumer that polls what is known to be in the logs, and then nothing.
+  ///
+  /// One history in six stays as it is, and in one the consumer misses the last message of each log.
+  fileprivate var withFinalPolls: History {
+    let twin: LogTwin = LogTwin(self)
+    let variant: Int = (twin.located.count + twin.steps.count(where: \.isOK)) % 6
+    guard variant != 0 else { return self }
+    let logs: [Value] = Broker.keys.map { key in
+      let offsets: [Int64] = twin.offsets(of: key).dropLast(variant == 1 ? 1 : 0)
+      let pairs: [Value] = offsets.map { .list([.integer($0), twin.values(at: $0, of: key)[0]]) }
+      return .list([key, .list(pairs)])
+    }
+    var history: History = self
+    history.finalEvent = eventCount
+    let poll: Value = .keyword("poll")
+    for answer in [logs, []] {
+      let id: OperationID = history.invoke(
+        Invocation(process: ProcessID(-1), function: "poll", input: .list([.list([poll])])))
+      history.complete(id, as: .ok(.list([.list([poll, .list(answer)])])))
+    }
+    return history
   }
 }
 

@@ -6,6 +6,10 @@ extension LogTwin {
     steps.filter(\.isOK).flatMap(\.sends).count { !isPolled($0) }
   }
 
+  var hasUnpolledCommit: Bool {
+    steps.filter(hasHappened).flatMap(\.sends).contains { !isPolled($0) }
+  }
+
   /// Messages that happened and lie below what was polled, but that no consumer polled.
   var lostWrites: Int {
     located.count { item in

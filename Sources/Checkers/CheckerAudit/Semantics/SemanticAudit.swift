@@ -32,10 +32,11 @@ extension Audit {
   /// A checker by name and options beside a definition, on histories of a real object.
   static func semantic<State>(
     _ name: String, runs: ClientRuns<State>,
+    ending: @escaping @Sendable (History) -> History = { $0 },
     expected: @escaping @Sendable (History) throws -> Expectation
   ) -> Audit {
     Audit(name) { seed in
-      let history = runs.make(seed: seed)
+      let history = ending(runs.make(seed: seed))
       guard let checker = Checkers.named(name) else {
         return Comparison(isValid: false, mismatch: "there is no checker \(name)")
       }

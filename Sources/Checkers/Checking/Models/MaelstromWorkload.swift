@@ -47,7 +47,11 @@ enum MaelstromWorkload: String {
     case .broadcast: ["broadcast", "read"]
     case .growOnlySet, .growOnlyCounter, .counter: ["add", "read"]
     case .echo: ["echo"]
-    case .kafka: ["send", "poll", "txn", "assign", "subscribe", "crash", "debug-topic-partitions"]
+    case .kafka:
+      [
+        "send", "poll", "final-poll", "txn", "assign", "subscribe", "crash",
+        "debug-topic-partitions",
+      ]
     case .uniqueIDs: ["generate"]
     }
   }

@@ -65,6 +65,7 @@ public struct HistoryFile: Sendable {
     foreignEvents = events.foreignEvents
     nemesisEvents = events.nemesisEvents
     firstFinalEvent = events.firstFinalEvent
+    history.finalEvent = [events.firstFinalEvent, events.finalRewind].compactMap(\.self).min()
     firstReadOfSet = events.firstReadOfSet
     notices = [
       events.processes.notice(in: events.notation),

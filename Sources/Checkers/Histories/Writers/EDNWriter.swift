@@ -19,7 +19,7 @@ struct EDNWriter {
       }
       text += ", :value "
       Self.append(value, to: &text)
-      text += "}\n"
+      text += event.isFinal ? ", :final? true}\n" : "}\n"
     }
     return text
   }

@@ -6,6 +6,8 @@ struct HistoryEvent {
   let isCompletion: Bool
   /// The process number to write.
   let process: Int64
+  /// Whether it is the invocation of an operation in the test's final phase.
+  var isFinal: Bool = false
 
   /// The name of the event's type: `invoke`, `ok`, `fail` or `info`.
   var type: String {
@@ -39,7 +41,9 @@ struct HistoryEvent {
         isCompletion
         ? numbers.complete(position, operation: operation)
         : numbers.invoke(position, operation: operation)
-      return HistoryEvent(operation: operation, isCompletion: isCompletion, process: process)
+      return HistoryEvent(
+        operation: operation, isCompletion: isCompletion, process: process,
+        isFinal: !isCompletion && place >= history.finalEvent ?? .max)
     }
   }
 }

@@ -20,7 +20,7 @@ struct JepsenJSONWriter {
       }
       text += ",\"value\":"
       JSONStrings.plain.append(value, to: &text)
-      text += "}"
+      text += event.isFinal ? ",\"final?\":true}" : "}"
     }
     return text + "\n]\n"
   }

@@ -9,8 +9,8 @@ extension Checker {
       "log",
       guide: Guide(
         summary: "send, poll, txn, assign and subscribe: partitioned logs, as Kafka keeps them",
-        guarantee: "each offset holds one message and each message one offset; nothing below what "
-          + "was polled is lost; consumers and producers go through a log in order, without gaps "
+        guarantee: "each offset holds one message and each message one offset; every committed "
+          + "message is polled; consumers and producers go through a log in order, without gaps "
           + "or repetition; nobody polls what was aborted, not sent or not yet committed; and "
           + "no read depends on itself or on what began later",
         complexity: "O(n log n)", source: "Jepsen, tests/kafka; cycles: Adya 1999, Elle 2020",
@@ -30,6 +30,11 @@ extension Checker {
           "writes", values: .word(["interleaved", "isolated"]),
           meaning:
             "whether transactions may interleave their writes, so that cycles of them are normal"),
+        CheckerOption(
+          "unseen", values: .word(["inferred", "lost", "allowed"]),
+          meaning:
+            "what a committed message at the end of a log means if nobody polled it; by default it "
+            + "is lost after a final poll (:final? true), and otherwise the verdict is unknown"),
       ]
     ) { (history, options, _) throws(SpecificationError) in
       let logs = try LogHistory(history)
@@ -38,24 +43,40 @@ extension Checker {
       let analysis = LogAnalysis(
         logs, isolatesWrites: options.word("writes") == "isolated",
         mayRebalance: rebalancing == "possible" || rebalancing == "inferred" && subscribes)
-      return analysis.assessment
+      return analysis.assessment(unseen: options.word("unseen"))
     }
   }
 }
 
 extension LogAnalysis {
-  fileprivate var assessment: Assessment {
+  fileprivate func assessment(unseen rule: String) -> Assessment {
     var findings = Findings(
       "lost-write", "inconsistent-offsets", "duplicate", "G1a", "unwritten", "precommitted-read",
       "G1c", "poll-skip", "nonmonotonic-poll", "int-poll-skip", "int-nonmonotonic-poll",
-      "nonmonotonic-send", "int-nonmonotonic-send", "G1c-process", "G1c-realtime", "G0",
-      "G0-process", "G0-realtime", "int-send-skip")
-    for finding in self.findings {
+      "nonmonotonic-send", "int-nonmonotonic-send", "G1c-process", "G1c-realtime", "unseen",
+      "G0", "G0-process", "G0-realtime", "int-send-skip")
+    let all: [LogFinding] = self.findings
+    for finding in all {
       findings.add(
         finding.name, isHarmless: finding.isHarmless,
         key: finding.key.map { history.keys.elements[$0] } ?? .none, operations: finding.operations,
         text: text(finding))
     }
+    let tails: [Unseen] = rule == "allowed" ? [] : unseen(besides: all)
+    for tail in tails where rule == "lost" || tail.finalPoll != nil {
+      findings.add(
+        "unseen", key: history.keys.elements[history.messages.elements[tail.message].key],
+        operations: [tail.writer, tail.finalPoll].compactMap(\.self), text: text(tail))
+    }
+    var assessment: Assessment = findings.assessment(facts, doubt: doubt(about: tails))
+    // The first fact of this name counts the acknowledged messages, whatever the verdict on them.
+    if let place = assessment.facts.lastIndex(where: { $0.name == "unseen-count" }) {
+      assessment.facts.remove(at: place)
+    }
+    return assessment
+  }
+
+  private var facts: [Assessment.Fact] {
     let lag = LogLag(self)
     let unseen = lag.unseen
     var facts: [Assessment.Fact] = [
@@ -70,9 +91,15 @@ extension LogAnalysis {
         .init(
           "worst-realtime-lag-time", value: .integer(Int64(worst.at.nanosecondsSinceStart))))
     }
+    return facts
+  }
+
+  /// Why a history without an anomaly is not known to be valid.
+  private func doubt(about tails: [Unseen]) -> String? {
     let hasSent = history.transactions.contains { $0.outcome == .ok && !$0.sends.isEmpty }
-    let isRead = order.isPolled.contains(true)
-    return findings.assessment(
-      facts, doubt: hasSent && !isRead ? "nothing was ever polled: poll to the end" : nil)
+    if hasSent, !order.isPolled.contains(true) { return "nothing was ever polled: poll to the end" }
+    guard !tails.isEmpty else { return nil }
+    return "no poll returned \(tails.count) of the committed records, and no successful final poll "
+      + "shows whether they are lost: poll every key to its end, and mark those polls :final? true"
   }
 }

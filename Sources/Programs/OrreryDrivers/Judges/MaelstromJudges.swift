@@ -63,8 +63,9 @@ extension WorkloadOptions {
         Assessment(try LinearizabilityChecker(RegisterSpecification()).check(history))
       }
     case .kafka:
-      HistoryJudge(.log, by: "log", needsWholeRun: true).amending(Self.allowWriteCycles)
-        .amending(Self.demandPolls).detectingLoss(as: ["lost-write", "unseen"])
+      // After recovery the clients poll every key to its end, so a message that nobody saw is gone.
+      HistoryJudge(.log, by: "log?unseen=lost", needsWholeRun: true).amending(Self.allowWriteCycles)
+        .amending(Self.demandSends).detectingLoss(as: ["lost-write", "unseen"])
         .detecting(.duplication, as: ["duplicate"]).writing(by: ["send"])
     case .listAppend: isolation(by: "list-append")
     case .readWriteRegister: isolation(by: "rw-register")
@@ -124,8 +125,7 @@ extension WorkloadOptions {
     if assessment.anomalies.isEmpty { assessment.outcome = .valid }
   }
 
-  /// After recovery the clients poll every key to its end, so a message that nobody saw is gone.
-  @Sendable private static func demandPolls(of assessment: inout Assessment, in history: History) {
+  @Sendable private static func demandSends(of assessment: inout Assessment, in history: History) {
     // The final `assign` succeeds without a node, so it proves nothing.
     let hasSent = history.operations.contains {
       $0.hasSucceeded && $0.invocation.function == "send"
@@ -133,23 +133,6 @@ extension WorkloadOptions {
     if assessment.outcome == .valid, !hasSent {
       assessment.outcome = .unknown(advice: "no message was sent")
     }
-    guard assessment.outcome != .invalid,
-      case .list(let keys)? = assessment.facts.first(where: { $0.name == "unseen" })?.value,
-      case .list(let entry)? = keys.first
-    else { return }
-    let send = history.operations.lastIndex { operation in
-      guard operation.hasSucceeded, case .list(let steps) = operation.invocation.input,
-        case .list(let parts)? = steps.first
-      else { return false }
-      return parts.starts(with: [.keyword("send"), entry[0]])
-    }
-    assessment.outcome = .invalid
-    assessment.anomalies.insert(
-      Anomaly(
-        "unseen", key: entry[0], operations: send.map { [OperationID($0)] } ?? [],
-        text: "no poll returned \(entry[1]) of the acknowledged messages of key \(entry[0]), "
-          + "although the clients polled for up to 10 s after recovery"), at: 0
-    )
   }
 
   /// A few tries may all fail at a correct node, above all those of `cas`; that leaves the run undecided.

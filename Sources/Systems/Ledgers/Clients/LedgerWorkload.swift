@@ -56,8 +56,8 @@ extension LedgerWorkload: ReadableWorkload {
   static let intactLog = System.Judge(
     "log", summary: "No entry is lost, duplicated or reordered across the ledgers.")
 
-  /// What is asked about histories.
-  static var judge: HistoryJudge { HistoryJudge(intactLog, by: "log") }
+  /// What is asked about histories; a run may end before its consumers have read the last entries.
+  static var judge: HistoryJudge { HistoryJudge(intactLog, by: "log?unseen=allowed") }
 }
 
 extension Value {

@@ -49,7 +49,8 @@ enum LogJudges {
     let showsLosses = brokers.cleaning.keepsAll && workload.acknowledgement != .none
     let repeats = workload.repeatingSetting ?? brokers.electionWaiver
     return [
-      HistoryJudge(intactLog, by: "log", isPromised: waiver == nil) { history in
+      // Consumers make no final polls here; the rules see the brokers' logs, and so their ends.
+      HistoryJudge(intactLog, by: "log?unseen=allowed", isPromised: waiver == nil) { history in
         if isUnacknowledged {
           return history.translated { operation, _ in operation.withoutAcknowledgement }
         }

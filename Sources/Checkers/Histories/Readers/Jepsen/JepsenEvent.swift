@@ -13,6 +13,8 @@ struct JepsenEvent {
   private(set) var client: Int?
   /// Where `:final?` says whether the operation belongs to the last phase of the test.
   private(set) var finality: Int?
+  /// Where `:seek-to-beginning?` says whether a consumer reads its logs again from their start.
+  private(set) var rewind: Int?
 
   private init(offset: Int) {
     self.offset = offset
@@ -122,11 +124,19 @@ struct JepsenEvent {
     case 4 where source.has("time", in: name): Self.fill(&time, place: place)
     case 5 where source.has("value", in: name): Self.fill(&value, place: place)
     case 5 where source.has("index", in: name): Self.fill(&index, place: place)
+    case 5 where source.has("final", in: name): Self.offer(&finality, place: place)
     case 6 where source.has("client", in: name): Self.fill(&client, place: place)
-    case 6 where source.has("final?", in: name): Self.fill(&finality, place: place)
+    case 6 where source.has("final?", in: name): Self.offer(&finality, place: place)
     case 7 where source.has("process", in: name): Self.fill(&process, place: place)
+    case 18 where source.has("seek-to-beginning?", in: name): Self.offer(&rewind, place: place)
     default: true
     }
+  }
+
+  /// Keeps the first place of a mark, which an event may have in several spellings.
+  private static func offer(_ field: inout Int?, place: Int) -> Bool {
+    field = field ?? place
+    return true
   }
 
   private static func fill(_ field: inout Int?, place: Int) -> Bool {

@@ -22,6 +22,10 @@ struct JepsenEvents {
   private(set) var nemesisEvents: [NemesisEvent] = []
   /// The first invocation that is marked `:final?`, by its place among the events of clients.
   private(set) var firstFinalEvent: Int?
+  /// The first invocation after the last send that is marked `:seek-to-beginning?`.
+  ///
+  /// Jepsen's and Maelstrom's tests of Kafka begin their final polls so, and have no `:final?`.
+  private(set) var finalRewind: Int?
   private(set) var firstReadOfSet: OperationID?
   /// Where values go if they are not to be kept with their operations.
   var packed: PackedTransactions?
@@ -46,16 +50,16 @@ struct JepsenEvents {
       try event.value.map { place throws(HistoryError) in
         try notation.valueAndSets(at: place, of: source)
       } ?? (.none, SortedSets())
+    if isTrue(at: event.finality) { markAsFinal(process) }
     switch try typeWord(of: event) {
     case "invoke":
-      if firstFinalEvent == nil, let mark = event.finality,
-        notation.text(at: mark, of: source) == "true"
-      {
-        firstFinalEvent = builder.history.eventCount
+      let asked: Invocation = try invocation(by: process, of: event, value: value)
+      if finalRewind == nil {
+        if isTrue(at: event.rewind) { finalRewind = builder.history.eventCount }
+      } else if asked.function == "send" || asked.function == "txn" {
+        finalRewind = nil
       }
-      try builder.invoke(
-        try invocation(by: process, of: event, value: value), at: event.offset, of: source,
-        time: time)
+      try builder.invoke(asked, at: event.offset, of: source, time: time)
     case "ok":
       let open = sets.isEmpty ? nil : builder.openOperation(of: process)
       try complete(process, event: event, outcome: .ok(value), value: value, time: time)
@@ -69,6 +73,18 @@ struct JepsenEvents {
         message: "unknown type \(notation.spelling(other.prefix(40)))",
         fix: "use \(names) or \(notation.spelling("info"))")
     }
+  }
+
+  private func isTrue(at place: Int?) -> Bool {
+    place.map { notation.text(at: $0, of: source) == "true" } ?? false
+  }
+
+  /// Begins the final phase with the open operation of a process, or else with the next event.
+  private mutating func markAsFinal(_ process: ProcessID) {
+    let open: Int? = builder.openOperation(of: process).map {
+      builder.history.operations[$0.position].invokedAt
+    }
+    firstFinalEvent = min(firstFinalEvent ?? .max, open ?? builder.history.eventCount)
   }
 
   /// Keeps an operation that has just completed if it read one of some sets; nil for a lone completion.

@@ -13,7 +13,8 @@ struct JepsenStoreReader {
 
   /// The fields of an event that are read; stack traces and the like are left out.
   private static let fields: [Value] = [
-    "index", "time", "type", "process", "client", "f", "key", "value", "final?",
+    "index", "time", "type", "process", "client", "f", "key", "value", "final?", "final",
+    "seek-to-beginning?",
   ].map { .keyword($0) }
 
   private enum Kind: UInt64 {

@@ -104,6 +104,18 @@ extension LogAnalysis {
     }
   }
 
+  /// A message that nobody polled, in one plain sentence.
+  func text(_ unseen: Unseen) -> Sentence {
+    let value = Subject("value", name: history.value(unseen.message))
+    let log: Value = history.keys.elements[history.messages.elements[unseen.message].key]
+    let offset: String =
+      order.places[unseen.message].first.map { " at offset \(order.slots[$0.slot].offset)" } ?? ""
+    return """
+      \(isAcknowledged(unseen.message) ? "acknowledged" : "committed") record \(value)\(offset)\
+      \(ofKey: log) was lost: no poll returned it, not even the final polls
+      """
+  }
+
   private func text(ofSkip finding: LogFinding, between values: [Subject], in log: Value)
     -> Sentence
   {

@@ -34,6 +34,10 @@ struct LogTransaction {
   let isSend: Bool
   /// Whether the consumer lets the system choose among its keys, so that it may be rebalanced.
   let isSubscription: Bool
+  /// Whether it names the one key that it sends to or polls.
+  let addressesOneKey: Bool
+  /// Whether it is one of the polls that read the logs to their ends when the test is over.
+  var isFinalPoll: Bool = false
   /// What was sent, in order; with an offset where the client was told.
   var sends: [LogItem] = []
   /// What was polled, in order.
@@ -61,6 +65,7 @@ struct LogTransaction {
     end = operation.end
     isSend = operation.invocation.function == "send"
     isSubscription = operation.invocation.function == "subscribe"
+    addressesOneKey = operation.invocation.key != .none
   }
 }
 
@@ -83,14 +88,26 @@ struct LogHistory {
   /// list of them a `send` addresses its key with a value and returns the offset, and a `poll`
   /// addresses its key and returns `[[offset v] …]`. What a failed or indeterminate operation
   /// learned counts, too: no consumer should ever poll what is not there.
+  ///
+  /// A poll is final if its function is `final-poll`, or if it begins in the history's final phase.
   init(_ history: History) throws(SpecificationError) {
+    var finalEvent: Int = history.finalEvent ?? .max
     for (position, operation) in history.operations.enumerated() {
       var transaction = LogTransaction(OperationID(position), operation: operation)
       switch operation.invocation.function {
-      case "send", "poll", "txn": try add(operation, to: &transaction)
+      case "send": try add(operation, to: &transaction)
+      case "poll", "final-poll", "txn":
+        try add(operation, to: &transaction)
+        transaction.isFinalPoll =
+          operation.invocation.function == "final-poll"
+          || operation.invokedAt >= finalEvent && Self.polls(operation)
       case "assign", "subscribe":
         transaction.assigned = try assignment(of: operation)
-      case "crash", "debug-topic-partitions": continue
+      case "debug-topic-partitions":
+        // Jepsen asks for this only as it begins its final polls.
+        finalEvent = min(finalEvent, operation.invokedAt)
+        continue
+      case "crash": continue
       default: throw operation.foreign("log", fix: "use send, poll, txn, assign and subscribe")
       }
       transactions.append(transaction)
@@ -99,6 +116,12 @@ struct LogHistory {
 
   /// The value of a message.
   func value(_ message: Int) -> Value { messages.elements[message].value }
+
+  /// Whether an operation is a `poll`, or a transaction that holds one.
+  private static func polls(_ operation: Operation) -> Bool {
+    operation.invocation.function == "poll"
+      || micros(in: operation.invocation.input)?.contains { $0[0].word == "poll" } == true
+  }
 
   private mutating func assignment(
     of operation: Operation
@@ -123,7 +146,7 @@ struct LogHistory {
       let offset = result.integer ?? Self.pair(result)?.offset
       let key = Int(keys.number(of: invocation.key))
       transaction.sends.append(item(key, value: invocation.input, offset: offset))
-    } else if invocation.function == "poll" {
+    } else if invocation.function == "poll" || invocation.function == "final-poll" {
       let answer = invocation.key == .none ? result : .list([.list([invocation.key, result])])
       try addPoll(answer, of: operation, to: &transaction)
     } else {
