@@ -88,7 +88,7 @@ package struct DataSummary {
       return row(nil, ["not tested; no fault can hit the data"])
     }
     guard giving(.absent).isEmpty else {
-      return row(.absent, [absence(in: all)] + (waiver.map { [$0] } ?? []))
+      return row(.absent, [absence(in: all), waiver, differences(in: question)].compactMap(\.self))
     }
     if let waiver { return row(nil, [waiver]) }
     if !giving(.undecided).isEmpty { return row(nil, ["not ruled out; the check could not tell"]) }
@@ -110,6 +110,13 @@ package struct DataSummary {
     let share: String = rest.isEmpty ? "" : "\(TextLayout.grouped(count(.absent))) of "
     return "none in \(share)\(TextLayout.counted(runs, noun: "run"))\(check)"
       + (rest.isEmpty ? "" : "; \(rest.joined(separator: ", "))")
+  }
+
+  /// How the real products can show an anomaly that their model has not, so that "none" is not taken for their answer.
+  private func differences(in question: DataAnswer.Question) -> String? {
+    let all: [String] = entries.map(\.scenario).distinct
+      .flatMap { names[$0]?.differences[question.rawValue] ?? [] }.distinct
+    return all.isEmpty ? nil : "not modelled: \(all.joined(separator: "; "))"
   }
 
   /// Which settings allow what was not counted, and which weaker properties held in all of those runs.

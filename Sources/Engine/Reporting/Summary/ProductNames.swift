@@ -3,7 +3,12 @@ package struct ProductNames: Sendable {
   /// The product's words, such as `acks=1`, for a key with its value, such as `clients.acks: leader`.
   private let words: [String: String]
 
-  package init(_ words: [String: String] = [:]) { self.words = words }
+  /// By the label of a row, such as `lost`, the ways in which the products can show that anomaly and their model cannot.
+  let differences: [String: [String]]
+
+  package init(_ words: [String: String] = [:], differences: [String: [String]] = [:]) {
+    (self.words, self.differences) = (words, differences)
+  }
 
   /// The form in which a key and its value are looked up: rules and files do not quote alike.
   package static func entry(_ key: String, value: String) -> String {

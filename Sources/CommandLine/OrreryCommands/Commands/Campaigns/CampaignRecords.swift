@@ -98,7 +98,7 @@ struct CampaignHeader: Codable {
       return test?.text(seed: seed) ?? replay(run(of: scenario, seed: seed))
     }
     if test != nil { review.replayOfFinding = replay }
-    review.productNames = (product_settings ?? [:]).mapValues(ProductNames.init)
+    review.productNames = (product_settings ?? [:]).mapValues { ProductNames($0) }
     review.runsForValues = (boots ?? [:]).compactMapValues(\.runs_for_values)
     review.repositoryPath = RepositoryRoot().relative
     return review
