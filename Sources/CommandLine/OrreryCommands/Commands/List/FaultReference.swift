@@ -26,6 +26,9 @@ struct FaultReference: Encodable {
   init(_ kind: FaultKind) {
     let length: String? = kind.isPermanent ? "ignored" : kind.usualLength.map(DurationText.format)
     let lengths: String? = kind.usualLength.map(DurationText.format).map { "[\($0), \($0)]" }
+    let choosesNodes: Bool = ![.cut, .clog, .rollingRestart, .rollingUpgrade].contains(kind)
+    let victims: String =
+      choosesNodes ? "the nodes that can be hit" : "accepted, but the random nemesis ignores it"
     semantics = kind.guide.semantics
     random =
       [
@@ -34,7 +37,7 @@ struct FaultReference: Encodable {
           "lasts", .span, default: lengths ?? length, meaning: "the range of the fault's duration"),
         Key(
           "first", .duration, default: "no bound", meaning: "the latest start of the first fault"),
-        Key("victims", .nodes, default: "faults.victims", meaning: "the nodes that can be hit"),
+        Key("victims", .nodes, default: "faults.victims", meaning: victims),
       ] + kind.drawn.map(Key.init)
     scripted =
       [
