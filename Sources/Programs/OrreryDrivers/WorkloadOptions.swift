@@ -21,15 +21,20 @@ package struct WorkloadOptions: ValidatedConfiguration {
     case readWriteRegister = "txn-rw-register"
     /// Those that only the drivers of real servers have.
     case durableSet = "set"
-    case watch, queue, bank, lock, jobs
+    case watch, queue, bank, lock, jobs, topic
 
     package static let ofMaelstrom: [Name] = allCases.prefix { $0 != .durableSet }
 
     /// Whether clients read once more after the cluster has recovered.
     package var hasFinalPhase: Bool {
-      [.broadcast, .growOnlySet, .growOnlyCounter, .counter, .kafka, .durableSet, .watch, .queue]
-        .contains(self)
+      [
+        .broadcast, .growOnlySet, .growOnlyCounter, .counter, .kafka, .durableSet, .watch, .queue,
+        .topic,
+      ].contains(self)
     }
+
+    /// Whether a driver holds what a copy of it cannot share: a lock, a consumer's position or a transaction.
+    package var hasSession: Bool { [.lock, .kafka, .topic].contains(self) }
 
     /// Whether drivers work through the quiet phase, and then read every key that they have written.
     package var hasSweep: Bool { self == .register || self == .listAppend }
@@ -70,7 +75,7 @@ package struct WorkloadOptions: ValidatedConfiguration {
   /// The bounds of `padding`, if the scenario gives them.
   var valueBytes: ClosedRange<Int>?
   private(set) var isOfDrivers: Bool = false
-  /// How long a client works while it holds the lock, or a job takes, at most.
+  /// How long a client works while it holds the lock or has a transaction open, or a job takes, at most.
   package var work: Nanoseconds = .milliseconds(500)
   /// Whether the resource behind the lock refuses a stale fencing token.
   var isFenced: Bool = false
@@ -84,6 +89,7 @@ package struct WorkloadOptions: ValidatedConfiguration {
   package var heal: Nanoseconds = .zero
   /// Nil unless Orrery's own driver performs the operations.
   package var http: HTTPMapping?
+  package var topic: TopicOptions = TopicOptions()
 
   package init(of scenario: Scenario) throws(ScenarioError) {
     var section = try scenario.clients.peek()
@@ -103,6 +109,7 @@ package struct WorkloadOptions: ValidatedConfiguration {
   package init(ofDrivers workload: Name) {
     (self.workload, rate, timeout) = (workload, workload == .jobs ? 2 : 20, .seconds(5))
     isOfDrivers = true
+    if workload == .topic { work = TopicOptions.work }
   }
 
   /// The mean time between two operations; nil if there are none.
@@ -146,6 +153,7 @@ package struct WorkloadOptions: ValidatedConfiguration {
     case .bank: BankWorkload()
     case .lock: LockWorkload(self)
     case .jobs: JobsWorkload(self)
+    case .topic: TopicWorkload(self)
     }
   }
 
@@ -161,6 +169,7 @@ package struct WorkloadOptions: ValidatedConfiguration {
     if workload.hasFinalPhase { options.append(Self.span("recovery", \.recovery)) }
     if workload == .lock { options += [Self.span("work", \.work), .flag("fencing", \.isFenced)] }
     if workload == .jobs { options += Self.ofJobs }
+    if workload == .topic { options += TopicOptions.known }
     if workload == .durableSet { options.append(.flag("linearizable", \.isLinearizable)) }
     if workload == .broadcast { options.append(.choice("topology", \.topology)) }
     if workload.isTransactional || workload == .kafka {

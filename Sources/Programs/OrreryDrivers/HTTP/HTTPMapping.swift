@@ -10,6 +10,11 @@ package struct HTTPMapping: Sendable {
   fileprivate let timeout: Nanoseconds
 
   package init(_ value: StrictValue, for options: WorkloadOptions) throws(ScenarioError) {
+    guard options.workload != .topic else {
+      throw value.failure(
+        "the workload topic needs a driver, which keeps its consumer and its transaction",
+        hint: "replace http with command, or use the workload kafka")
+    }
     timeout = options.timeout / 5 * 4
     (port, routes) = try value.object { (section) throws(ScenarioError) in
       let port: Int = try section.required("port", example: "8080").integer(in: 1...65_535)

@@ -50,6 +50,7 @@ struct HTTPOperation: Sendable {
     case .lock:
       [Self("acquire", result: options.isFenced ? "token" : nil), Self("release", of: "token")]
     case .jobs: [Self("submit", of: "job", "work_ms", "delay_ms")]
+    case .topic: []
     }
   }
 }

@@ -38,7 +38,7 @@ package struct ValueSizes: Sendable {
 
   package mutating func pad(_ request: Request, by draw: Draw) -> Request {
     guard bounds.upperBound > 0, case .message(var body) = request.course,
-      Self.writes.contains(request.function),
+      Self.writes.contains(request.function), !request.isReadOnly,
       request.function != "txn" || !request.input.writtenKeys.isEmpty
     else { return request }
     let size: Int = bounds.lowerBound + nextExcess(by: draw)

@@ -57,10 +57,9 @@ final class Driver: Client {
     return processes.first { $0.lateness == lateness }
   }
 
-  /// Two copies must not share files or a port, and a lock or a consumer's position belongs to one process.
+  /// Two copies must not share files or a port, and a session belongs to one process.
   var mayRunCopy: Bool {
-    !hasWritten && pool.workload.workload != .lock && pool.workload.workload != .kafka
-      && node.host.ports.listeners.isEmpty
+    !hasWritten && !pool.workload.workload.hasSession && node.host.ports.listeners.isEmpty
   }
 
   private var resumedAt: LocalTime { cluster.localTime(node.pause.lastEnd) }

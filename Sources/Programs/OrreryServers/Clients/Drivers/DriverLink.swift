@@ -45,7 +45,9 @@ struct DriverLink {
       HTTPTranslator(
         $0, of: host.name, server: server.host.name)
     }
-    send(.body("init", with: fields), numbered: number)
+    let own: [(key: String, value: JSON)] =
+      workload.workload == .topic ? workload.topic.initFields : []
+    send(.body("init", with: fields + own), numbered: number)
   }
 
   mutating func send(_ body: JSON, numbered number: Int64) {

@@ -12,7 +12,7 @@ final class DriverPool: ClientGroup {
   let cluster: Cluster
   let workload: WorkloadOptions
   var generator: any Workload
-  let progress: WorkloadProgress = WorkloadProgress()
+  let progress: WorkloadProgress
   /// Nil unless the workload is `jobs`.
   let jobs: JobTracker?
   var dequeues: DequeueBudget
@@ -31,6 +31,7 @@ final class DriverPool: ClientGroup {
   init(running workload: WorkloadOptions, in cluster: Cluster) {
     self.cluster = cluster
     self.workload = workload
+    progress = WorkloadProgress(of: workload)
     generator = workload.makeWorkload(nodeCount: cluster.options.servers.count)
     // The cluster's randomness is still that of the boot, which several runs may share.
     sizes = ValueSizes(

@@ -104,7 +104,7 @@ final class Worker {
     hasReadAll = next == nil
     let limit: Nanoseconds = workload.hasSweep ? options.patience / 2 : WorkloadOptions.finalTime
     guard let start = finalStart, let (request, delay) = next,
-      finalCount == 0 || workload == .queue || effects.now + delay < start + limit
+      finalCount == 0 || [.queue, .topic].contains(workload) || effects.now + delay < start + limit
     else { return isDone = true }
     finalCount += 1
     nextFinal = request

@@ -33,9 +33,17 @@ final class WorkloadProgress {
   private var services: SortedMap<String, Service> = SortedMap()
   /// By the shape of their text.
   private var errors: SortedMap<UInt64, ClientTroubles.CommonError> = SortedMap()
+  /// How many operations of the kind `txn` must succeed.
+  private let neededCommits: Int
+
+  init(of options: WorkloadOptions) {
+    neededCommits = options.workload == .topic ? 1 : Self.fewestTransactions
+    guard options.workload == .topic else { return }
+    for function in options.topic.requiredFunctions { successes[function] = 0 }
+  }
 
   var hasEnoughSuccesses: Bool {
-    successes.allSatisfy { $0.value >= ($0.key == "txn" ? Self.fewestTransactions : 1) }
+    successes.allSatisfy { $0.value >= ($0.key == "txn" ? neededCommits : 1) }
   }
 
   var hasServed: Bool { servedAt != nil }
