@@ -49,7 +49,7 @@ extension WorkloadOptions {
     case .uniqueIDs: HistoryJudge(.uniqueIDs, by: "unique-ids")
     case .watch: .watch
     case .queue: .queue
-    case .topic: .topic(.log, under: topic)
+    case .topic: .topic(.log, under: self)
     case .jobs: .jobs(under: self)
     case .bank: HistoryJudge(.bank, by: "bank?total=0&negative-balances=allowed")
     case .lock: HistoryJudge(.lock, by: "monotonic")

@@ -6,15 +6,18 @@ import Histories
 ///
 /// It need not grow, since a consumer that is behind may commit a lower offset. But a read must return a commit that no
 /// acknowledged commit had replaced when the read began. A commit with an unknown outcome may take effect at any time.
+///
+/// A deposed coordinator may answer a read from its cache. So only a final read must know the commits of other clients.
 struct CommittedOffsets {
   private let commits: [TopicOperation]
   private let reads: [TopicOperation]
   private let partitions: Range<Int64>
+  private let clientCount: Int64
 
-  init(in all: [TopicOperation], partitions count: Int) {
+  init(in all: [TopicOperation], under options: WorkloadOptions) {
     commits = all.filter { $0.function == .commit && $0.completion != .fail }
     reads = all.filter { $0.function == .committed && $0.hasSucceeded }
-    partitions = 0..<Int64(count)
+    (partitions, clientCount) = (0..<Int64(options.topic.partitions), Int64(options.count))
   }
 
   /// The first wrong read of the first partition that has one.
@@ -49,6 +52,7 @@ struct CommittedOffsets {
     guard
       let (latest, offset) = commits.last(where: {
         $0.commit.hasSucceeded && $0.commit.endsBefore(read)
+          && (read.isFinal || $0.commit.process % clientCount == read.process % clientCount)
       }), sources.allSatisfy({ $0.hasSucceeded && $0.endsBefore(latest) })
     else { return nil }
     let state: String = seen.map { "the earlier offset \($0)" } ?? "no offset"

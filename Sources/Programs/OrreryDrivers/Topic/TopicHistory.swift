@@ -22,6 +22,7 @@ struct TopicOperation {
     (id, self.function, self.operation) = (OperationID(place), function, operation)
   }
 
+  var process: Int64 { operation.invocation.process.number }
   var completion: Completion { operation.completion }
   var hasSucceeded: Bool { operation.hasSucceeded }
   var isFinal: Bool { operation.invocation.input == Request.finalMark }

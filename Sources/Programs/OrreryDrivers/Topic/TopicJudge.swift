@@ -7,7 +7,7 @@ import SystemKit
 
 extension HistoryJudge {
   /// The checker `log`, and what only the final reads and the committed offsets of `topic` can show.
-  static func topic(_ declaration: System.Judge, under options: TopicOptions) -> HistoryJudge {
+  static func topic(_ declaration: System.Judge, under options: WorkloadOptions) -> HistoryJudge {
     HistoryJudge(
       declaration, by: "log?rebalancing=possible", needsWholeRun: true, of: History.recordsOfTopic
     )
@@ -29,7 +29,7 @@ private struct TopicJudge {
   private typealias Read = (operation: TopicOperation, values: SortedMap<Int64, Bool>)
 
   let all: [TopicOperation]
-  let options: TopicOptions
+  let options: WorkloadOptions
 
   func amend(_ assessment: inout Assessment) {
     let reads: [Read] = successes(of: .read).map { read in
@@ -38,7 +38,7 @@ private struct TopicJudge {
     let lost: [Anomaly] = reads.compactMap(lostWrite).prefix(1).map(\.self)
     // A record that no poll has seen is either lost, or was written after the final read had begun.
     let replaced: [String] = ["unseen"] + lost.map(\.name)
-    let offsets: CommittedOffsets = CommittedOffsets(in: all, partitions: options.partitions)
+    let offsets: CommittedOffsets = CommittedOffsets(in: all, under: options)
     var anomalies: [Anomaly] = reads.compactMap(tornTransaction).prefix(1) + lost
     anomalies += assessment.harmfulAnomalies.filter { !replaced.contains($0.name) }
     anomalies += [offsets.anomaly, skippedRecord].compactMap(\.self)
@@ -58,12 +58,12 @@ private struct TopicJudge {
     guard let read = successes(of: .read).last, writes.allSatisfy({ $0.endsBefore(read) }) else {
       return "no final read succeeded after the last write"
     }
-    if let missing = options.requiredFunctions.first(where: { name in
+    if let missing = options.topic.requiredFunctions.first(where: { name in
       !all.contains { $0.function.rawValue == name && $0.hasSucceeded }
     }) {
       return "no \(missing) succeeded"
     }
-    guard options.hasConsumers, !successes(of: .committed).contains(where: \.isFinal) else {
+    guard options.topic.hasConsumers, !successes(of: .committed).contains(where: \.isFinal) else {
       return nil
     }
     return "no final read of the committed offsets succeeded"

@@ -28,7 +28,7 @@ struct TopicWorkload: Workload {
   private static let commitShare: Ratio = .percent(70)
   /// A rebalance stops the whole group for a while, so `subscribe` is rare.
   private static let mix: [(function: TopicFunction, weight: UInt64)] = [
-    (.send, 55), (.poll, 35), (.committed, 8), (.subscribe, 2),
+    (.send, 55), (.poll, 30), (.committed, 13), (.subscribe, 2),
   ]
 
   private struct Transaction {
@@ -87,20 +87,22 @@ struct TopicWorkload: Workload {
       course: .message(.body("commit", with: [("offsets", pairs)])))
   }
 
-  private mutating func newRecord(by draw: Draw) -> (partition: Int64, value: Int64, send: JSON) {
+  private mutating func newRecord(sentBy type: String, by draw: Draw) -> (
+    partition: Int64, value: Int64, send: JSON
+  ) {
     defer { nextValue += 1 }
     let partition: Int64 = Int64(draw.below(UInt64(options.topic.partitions)))
     let fields: [(key: String, value: JSON)] = [
       ("partition", .integer(partition)), ("value", .integer(nextValue)),
     ]
-    return (partition, nextValue, .body("send", with: fields))
+    return (partition, nextValue, .body(type, with: fields))
   }
 
   private mutating func write(of worker: Int, by draw: Draw) -> Request {
     guard !draw.happens(options.topic.transactions) else {
       return transaction(of: worker, by: draw)
     }
-    let (partition, value, send) = newRecord(by: draw.purpose(1))
+    let (partition, value, send) = newRecord(sentBy: "send", by: draw.purpose(1))
     return Request(
       function: TopicFunction.send.rawValue, key: .integer(partition), input: .integer(value),
       course: .message(send))
@@ -115,7 +117,7 @@ struct TopicWorkload: Workload {
     var (steps, sends): ([JSON], [Value]) = ([], [])
     for place in 0..<length {
       let own: Draw = draw.purpose(3 + place)
-      let (partition, value, send) = newRecord(by: own)
+      let (partition, value, send) = newRecord(sentBy: "send_txn", by: own)
       let work: Int64 = own.purpose(1).between(.zero, options.work).count / 1_000_000
       steps.append(send)
       if work > 0 { steps.append(.body("work", with: [("ms", .integer(work))])) }
@@ -159,7 +161,7 @@ struct TopicWorkload: Workload {
     var next: Request = request
     switch body["type"]?.string {
     case "commit_txn": return .result(.list(clients[worker].transaction.sent))
-    case "send":
+    case "send_txn":
       let record: Value = .list([.integer(try reply.offset), body["value"]?.value ?? .none])
       clients[worker].transaction.sent.append(
         .list([.keyword("send"), body["partition"]?.value ?? .none, record]))
