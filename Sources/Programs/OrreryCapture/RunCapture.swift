@@ -74,6 +74,8 @@ package final class RunCapture: @unchecked Sendable {
   /// The decrypted TLS records of each flow, by the flow's number; all flows are decrypted together on first use.
   private(set) lazy var plainRecords: [Int: [TLSTraffic.Record]] = tls.records(of: flows)
   package var failedTests: [FailedTestRecord] = []
+  package internal(set) var historyMarks: [HistoryMark] = []
+  package var anomalies: [CapturedAnomaly] = []
   private var present: (event: Int, time: NanosecondCount) = (0, 0)
   /// The time since the boot began, or nil once it is over.
   ///

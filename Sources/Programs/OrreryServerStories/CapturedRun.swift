@@ -50,6 +50,10 @@ struct CapturedRun {
   @Boxed private(set) var capture: RunCapture
   /// All operations, indexed by their positions in the history.
   private(set) var calls: [Call] = []
+  /// The operations that show the violation.
+  private(set) var toldOperations: [OperationID]
+  /// Whether the finding is an anomaly of a history that a test program has written.
+  private(set) var isAboutTestHistory: Bool = false
   /// The requests that each node sent, in order and without handshakes, indexed by node.
   private(set) var requests: [[CapturedMessage]]
   /// The messages of each connection, indexed by the number of its flow.
@@ -58,10 +62,14 @@ struct CapturedRun {
   init(_ record: RunRecord, capture: RunCapture) {
     messagesOfFlows = Array(repeating: [], count: capture.flows.count)
     for message in capture.messages { messagesOfFlows[message.flow].append(message) }
-    (self.record, self.capture) = (record, capture)
+    (self.record, self.capture, toldOperations) = (record, capture, record.toldOperations)
     requests = Array(repeating: [], count: record.world.cluster.nodeCount)
     for message in capture.messages where message.isRequest && message.role != .handshake {
       requests[message.sender].append(message)
+    }
+    if let history = TestHistory(of: record, capture: capture) {
+      (calls, toldOperations, isAboutTestHistory) = (history.calls, history.told, true)
+      return
     }
     for event in record.recorder.events {
       for detail in event.details {
@@ -109,12 +117,9 @@ struct CapturedRun {
     // What a worker reports about a job is no request.
     guard !isServer(call.node) else { return [] }
     let all: [CapturedMessage] = requests[call.node]
-    var (low, high): (Int, Int) = (0, all.count)
-    while low < high {
-      let middle: Int = (low + high) / 2
-      if all[middle].sent < call.begins { low = middle + 1 } else { high = middle }
+    return all[all.partitionPoint { call.begins <= $0.sent }...].prefix {
+      $0.sent < call.ends ?? end
     }
-    return all[low...].prefix { $0.sent < call.ends ?? end }
   }
 
   /// Each moment at which a node became the leader among the nodes of its role (its group in the scenario).

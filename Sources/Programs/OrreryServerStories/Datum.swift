@@ -9,8 +9,8 @@ import OrreryCapture
 /// The written value that a violation is about, and how to recognise it in the bytes of messages and files.
 ///
 /// An example is a lost element of a set, or a job that ran twice. Workloads write small numbers, which occur
-/// everywhere by chance. So a value is recognised by a unique ID in its request, or else by that whole request, and
-/// only failing both by its digits.
+/// everywhere by chance. So a value is recognised by a unique ID in its request, or else by a part of that request
+/// which servers copy, such as the value with its padding, and only failing both by its digits.
 struct Datum {
   /// The client operation that wrote the value.
   let call: CapturedRun.Call
@@ -52,21 +52,26 @@ struct Datum {
     let others: [CapturedMessage] = run.calls.filter { $0.id != call.id }.flatMap(run.traffic)
     let isOwn = { (mark: [UInt8]) -> Bool in !others.contains { $0.bytes.has(mark) } }
     marks = carrier.bytes.identifiers.filter(isOwn)
-    let whole: [UInt8] = Array(carrier.bytes)
-    guard marks.isEmpty, !spelled.isEmpty, carrier.role == .ordinary, isOwn(whole) else { return }
-    // Redis logs and replicates a command as it came.
-    let isCopied: Bool =
-      run.capture.disks.contains { $0.writes.contains { $0.bytes[...].has(whole) } }
-      || run.capture.messages.contains { run.isServer($0.sender) && $0.bytes.has(whole) }
-    if isCopied { marks = [whole] }
+    guard marks.isEmpty, !spelled.isEmpty, carrier.role == .ordinary else { return }
+    let isCopied = { (mark: [UInt8]) -> Bool in
+      run.capture.disks.contains { $0.writes.contains { $0.bytes[...].has(mark) } }
+        || run.capture.messages.contains { run.isServer($0.sender) && $0.bytes.has(mark) }
+    }
+    // Redis logs and replicates a command as it came, and Kafka a batch of records.
+    let parts: [[UInt8]?] = [
+      Array(carrier.bytes), carrier.bytes.padded(digits),
+      carrier.bytes.isText ? nil : carrier.bytes.run(endingWith: digits),
+    ]
+    marks = parts.compactMap(\.self).first { isOwn($0) && isCopied($0) }.map { [$0] } ?? []
   }
 
   /// The operation that wrote the value which the finding is about.
   private static func writer(in run: CapturedRun) -> CapturedRun.Call? {
-    guard let evidence = run.record.evidence, evidence.essential != nil, evidence.cycle.isEmpty
+    guard let evidence = run.record.evidence, evidence.essential != nil || run.isAboutTestHistory,
+      evidence.cycle.isEmpty
     else { return nil }
     if evidence.explanation != nil { return run.record.missedWrite.map { run.calls[$0.position] } }
-    let told: [CapturedRun.Call] = run.record.toldOperations.map { run.calls[$0.position] }
+    let told: [CapturedRun.Call] = run.toldOperations.map { run.calls[$0.position] }
     let named: Int64? = run.record.outcome.finding?.subject?.datum.flatMap { Int64($0) }
     return told.first { Operation.addingFunctions.contains($0.function) && $0.hasSucceeded }
       ?? run.calls.first {
@@ -114,6 +119,11 @@ extension ArraySlice<UInt8> {
   /// How far into a request IDs are looked for, which bounds the work for a bulk upload.
   private static let searchedBytes: Int = 65_536
 
+  /// How many random letters of a value's padding identify it; fewer may match by chance.
+  private static let paddingLetters: (least: Int, most: Int) = (3, 16)
+  /// So many bytes before a record's value reach the timestamps of its batch, but not the offset that a broker rewrites.
+  private static let bytesBeforeValue: Int = 32
+
   /// The index at which some digits form a number of their own: not part of a word, a time, an address or binary data.
   func index(ofNumber digits: [UInt8]) -> Int? {
     place(of: digits) { start in
@@ -127,6 +137,22 @@ extension ArraySlice<UInt8> {
         && after.isText
         && !goesOn(before.last, before.dropLast().last)
         && !goesOn(after.first, after.dropFirst().first)
+    }
+  }
+
+  /// Some digits with the start of the padding that drivers append to a value; nil if they have none.
+  fileprivate func padded(_ digits: [UInt8]) -> [UInt8]? {
+    let head: [UInt8] = digits + [UInt8(ascii: "_")]
+    guard let start = place(of: head) else { return nil }
+    let letters: ArraySlice<UInt8> = self[(start + head.count)...].prefix(Self.paddingLetters.most)
+      .prefix(while: \.isOfWord)
+    return letters.count < Self.paddingLetters.least ? nil : head + letters
+  }
+
+  /// The last occurrence of some digits with the bytes before it; nil if they do not occur.
+  fileprivate func run(endingWith digits: [UInt8]) -> [UInt8]? {
+    ranges(of: digits).last.map {
+      Array(self[..<$0.upperBound].suffix(Self.bytesBeforeValue + digits.count))
     }
   }
 

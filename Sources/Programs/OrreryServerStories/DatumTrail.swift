@@ -19,6 +19,8 @@ struct DatumTrail {
   ///
   /// A longer time would follow slower replication, and admit more matches by chance.
   private static let soon: Nanoseconds = .seconds(1)
+  /// Words in the names of files that hold positions in a log, whose digits are no values.
+  private static let namesOfPositions: [String] = ["checkpoint", "offset"]
 
   let datum: Datum
   /// The period in which a server handled the client's write that is being traced: from the request's arrival to the
@@ -88,6 +90,9 @@ struct DatumTrail {
     var (known, found): (Set<Int>, [Write]) = ([], [])
     for write in run.capture.disk(of: node).writes.prefix(while: { $0.moment < end })
     where !known.contains(write.file.number) {
+      if datum.hasOnlyDigits, Self.namesOfPositions.contains(where: write.file.name.contains) {
+        continue
+      }
       guard let index = datum.index(in: write.bytes[...]) else { continue }
       if datum.hasOnlyDigits || !run.isAboutDuplicate {
         known.insert(write.file.number)

@@ -76,7 +76,8 @@ extension ServerStory {
   /// That is when the violation showed, or the end of the run if the violation is tied to no particular time: it may
   /// then depend on anything in the run, such as a later read.
   private var lastDecisiveMoment: Moment {
-    run.record.evidence?.instant == nil && failure.test?.span == nil ? run.end : end
+    let isTimeless: Bool = run.record.evidence?.instant == nil && failure.test?.span == nil
+    return isTimeless || run.isAboutTestHistory ? run.end : end
   }
 
   /// The label of a fault in the failure report, such as `F1`; nil if the report gives it none.

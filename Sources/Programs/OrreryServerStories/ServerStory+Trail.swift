@@ -144,6 +144,12 @@ extension ServerStory {
         "Traffic and writes after \(time(overflow)) are missing here, since they exceed 256 MiB."
       ]
     }
+    if run.isAboutTestHistory, run.calls.isEmpty {
+      return [
+        "The steps lack the operations, whose times are unknown. Write each line of the history as it happens, or "
+          + "give it a time in nanoseconds of the monotonic clock."
+      ]
+    }
     guard let trail, !failure.isLiveness else { return [] }
     let guesses: [String] =
       (trail.isByTime.network && !trail.messages.isEmpty ? ["messages between servers"] : [])

@@ -52,6 +52,8 @@ struct ServerStory {
   @Boxed private(set) var failure: Failure
   /// All faults of the run, ordered by when they first took effect.
   let impacts: [Impact]
+  /// The requests that a server read after their sender had given up, and that may have changed what the failure is about.
+  let lateRequests: [LateRequest]
   /// All faults of the run, with the labels, such as `F1`, that the failure report gives some of them.
   var faults: StoryFaults
   /// The faults that the report blames or suspects; the first is the main suspect, also called the deciding fault.
@@ -68,7 +70,7 @@ struct ServerStory {
     (self.run, faults) = (run, StoryFaults(run.record))
     impacts = Impact.all(in: run, of: faults)
     let datum: Datum? = Datum(in: run)
-    calls = Set(run.record.toldOperations + [datum?.call.id].compactMap(\.self)).sorted()
+    calls = Set(run.toldOperations + [datum?.call.id].compactMap(\.self)).sorted()
       .map { run.calls[$0.position] }
     let instant: Instant? = run.record.evidence?.instant
     let last: Moment =
@@ -76,7 +78,7 @@ struct ServerStory {
     // No operation marks the moment at which a job or a message turned out to be missing.
     let isOpen: Bool =
       calls.isEmpty
-      || instant == nil
+      || (instant == nil || run.isAboutTestHistory)
         && calls.allSatisfy {
           (Operation.addingFunctions + ["send", "start"]).contains($0.function)
         }
@@ -85,6 +87,7 @@ struct ServerStory {
     self.failure = failure
     end = failure.test?.span?.upperBound ?? shown
     clue = failure.test?.assertion.flatMap { TestClue(of: $0, in: run) }
+    lateRequests = LateRequest.all(in: run, during: calls, of: failure)
     // What was not kept must not be told as something that did not happen.
     let isWhole: Bool = run.capture.overflow.map { shown < $0 } ?? true
     trail = datum.flatMap { isWhole ? DatumTrail(of: $0, in: run, until: shown) : nil }

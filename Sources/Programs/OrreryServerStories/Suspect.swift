@@ -35,7 +35,8 @@ extension ServerStory {
       failure.isLiveness
       ? (isAboutTime ? ofClocks : []) + ofStuckConnections + ofServersBehind + ofFailedExchanges
         + byTime + ofDatum
-      : ofDatum + ofClue + (trail?.datum.call.hasSucceeded == true ? [] : ofOperations) + ofFiles
+      : (trail == nil ? ofLateRequests + ofDatum : ofDatum + ofLateRequests) + ofClue
+        + (trail?.datum.call.hasSucceeded == true ? [] : ofOperations) + ofFiles
         + ofRepeatedWrite + ofServersBehind + ofApplicationsInTest
         + ofFailedExchanges + byTime
     var known: Set<Int> = []
@@ -135,6 +136,13 @@ extension ServerStory {
     culprits(
       of: calls.flatMap(run.traffic),
       because: "it struck a request of an operation that shows the violation")
+  }
+
+  /// The faults that delayed a request until later ones of its client had overtaken it.
+  private var ofLateRequests: [Suspect] {
+    culprits(
+      of: lateRequests.prefix(1).map(\.request),
+      because: "it delayed a request until its client had given up and sent others")
   }
 
   /// The faults that made a test retry a request, which its server then carried out twice.

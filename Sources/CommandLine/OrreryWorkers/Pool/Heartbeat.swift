@@ -6,6 +6,8 @@ import Terminal
 package enum Heartbeat {
   /// A simulated run's progress: the virtual time that it has reached, and a text for the terminal's status line.
   case progress(ClusterFeed.Status)
+  /// A line that a node of the current run has logged.
+  case logged(ClusterFeed.LogLine)
   /// The named thread of an external program is using most of the processor.
   case busy(thread: String)
   /// The worker process is repeating the current simulated run from its start, so the parent should restart that run's
@@ -16,6 +18,7 @@ package enum Heartbeat {
   case snapshotMismatch
 
   private static let progressPrefix: String = "orrery-progress "
+  private static let logPrefix: String = "orrery-log "
   private static let busyPrefix: String = "orrery-busy "
   private static let restartLine: String = "orrery-restart"
   private static let snapshotMismatchLine: String = "orrery-wrong-branch"
@@ -35,7 +38,10 @@ package enum Heartbeat {
         usleep(intervalMicroseconds)
         Brancher.betweenForks {
           if let thread = BusyThread.latest { Heartbeat.busy(thread: thread.description).send() }
-          if let status = feed.take() { Heartbeat.progress(status).send() }
+          guard let status = feed.take() else { return }
+          // One write for each line keeps it whole beside the other output of the worker.
+          for line in status.lines { Heartbeat.logged(line).send() }
+          Heartbeat.progress(status).send()
         }
       }
     }
@@ -49,6 +55,15 @@ package enum Heartbeat {
       self = .snapshotMismatch
     } else if line.hasPrefix(Self.busyPrefix) {
       self = .busy(thread: String(line.dropFirst(Self.busyPrefix.count)))
+    } else if line.hasPrefix(Self.logPrefix) {
+      let fields: [Substring] = line.dropFirst(Self.logPrefix.count).split(
+        separator: " ", maxSplits: 3)
+      guard fields.count == 4, let seed = UInt64(fields[0]), let number = Int(fields[1]) else {
+        return nil
+      }
+      self = .logged(
+        ClusterFeed.LogLine(
+          seed: seed, number: number, node: String(fields[2]), text: String(fields[3])))
     } else if line.hasPrefix(Self.progressPrefix) {
       let fields: [Substring] = line.dropFirst(Self.progressPrefix.count)
         .split(separator: " ", maxSplits: 1)
@@ -65,6 +80,8 @@ package enum Heartbeat {
   var line: String {
     switch self {
     case .progress(let status): "\(Self.progressPrefix)\(status.time) \(PrintableText(status.text))"
+    case .logged(let line):
+      "\(Self.logPrefix)\(line.seed) \(line.number) \(line.node) \(LogText(line.text))"
     case .busy(let thread): "\(Self.busyPrefix)\(PrintableText(thread))"
     case .restart: Self.restartLine
     case .snapshotMismatch: Self.snapshotMismatchLine

@@ -57,6 +57,7 @@ package struct ProcessWorkers: WorkerPool {
     /// The name of the simulated program's thread that uses the most CPU in the current run, as the worker process last
     /// reported it, for the message after a timeout.
     var busyThread: String?
+    var log: RunningLog = RunningLog()
     /// When this worker last answered a request, as the total seconds that the pool had spent waiting for workers by
     /// then.
     var answeredAt: TimeInterval = 0
@@ -81,8 +82,8 @@ package struct ProcessWorkers: WorkerPool {
   /// Called when a worker reports that a run from a snapshot differed from the same run made from the start.
   package var onSnapshotMismatch: () -> Void = {}
   /// Called when the pool is stopped with work outstanding, with the current request of the worker process that has
-  /// gone longest without answering.
-  package var onUnfinished: (Question) -> Void = { _ in }
+  /// gone longest without answering, and the log of its run.
+  package var onUnfinished: (Question, RunningLog) -> Void = { _, _ in }
 
   private let setup: WorkerSetup
   private let surroundings: Surroundings
@@ -139,7 +140,7 @@ package struct ProcessWorkers: WorkerPool {
   }
 
   package mutating func stop() {
-    if !isStopping, let question = slowest?.questions.first { onUnfinished(question) }
+    if !isStopping, let slowest { onUnfinished(slowest.questions[0], slowest.log) }
     isStopping = true
     pool.signal(SIGKILL)
   }
@@ -209,6 +210,7 @@ package struct ProcessWorkers: WorkerPool {
     switch Heartbeat(line: line) {
     case .restart?: workers[index].clock = nil
     case .snapshotMismatch?: onSnapshotMismatch()
+    case .logged(let line)?: workers[index].log.add(line)
     case .busy(let thread)?: workers[index].busyThread = thread
     case .progress(let status)?: recordProgress(status, ofWorkerAt: index)
     case nil: if !workers[index].backtrace.read(line) { StandardError.write(line + "\n") }

@@ -88,6 +88,8 @@ public struct Finding: Hashable, Sendable {
   package static let startProperty: String = "cluster-starts"
   /// The property that a test program violates if it fails or hangs.
   package static let testProperty: String = "test-passes"
+  /// The property that an invalid history of a test program violates.
+  package static let historyProperty: String = "history"
 
   /// Whether it is an error in the set-up of real servers, about which a rerun would tell nothing.
   package var isFailedStart: Bool { property == Self.startProperty }

@@ -134,7 +134,10 @@ final class Cluster {
   func offerStatus(at now: Int64, describe: (StatusLine) -> String) {
     head?.look {
       context.feed?.offer {
-        ClusterFeed.Status(time: now, text: describe(StatusLine(cluster: self, now: now)))
+        var status: ClusterFeed.Status = ClusterFeed.Status(
+          time: now, text: describe(StatusLine(cluster: self, now: now)))
+        status.lines = log.takeLines(ofSeed: seed, lead: lead)
+        return status
       }
     }
   }

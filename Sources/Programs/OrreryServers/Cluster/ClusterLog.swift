@@ -29,6 +29,12 @@ final class ClusterLog {
   /// Of each node's log; only a captured run uses them.
   private var readers: [LogReader]
   private let heal: Heal
+  /// The lines that no status has carried yet.
+  private var unreported: [(node: NodeID, time: Int64, text: String)] = []
+  private var lineCount: Int = 0
+
+  /// A status carries at least so many of the last lines, and at most twice as many; more would slow a chatty run.
+  private static let linesPerStatus: Int = 1_000
 
   private enum Stream: Int, CaseIterable {
     case setup, output, traffic
@@ -74,6 +80,9 @@ final class ClusterLog {
 
   private func add(_ line: String, of node: HostedNode, at now: Int64) {
     node.log.add(line, at: now)
+    if unreported.count == 2 * Self.linesPerStatus { unreported.removeFirst(Self.linesPerStatus) }
+    unreported.append((node.id, now, line))
+    lineCount += 1
     if let details = recording?.details, !line.trimmed.isEmpty {
       let text: String = line.readableLogLine
       let severity: Severity = readers[node.id.denseIndex].read(text)
@@ -82,6 +91,16 @@ final class ClusterLog {
         isComplaint: severity == .warning || severity == .complaint, isFrame: severity == .frame)
     }
     noteShape(of: line)
+  }
+
+  /// Returns the lines since the last call; `lead` is the length of the boot, once that is over.
+  func takeLines(ofSeed seed: UInt64, lead: Int64?) -> [ClusterFeed.LogLine] {
+    let first: Int = lineCount - unreported.count
+    return exchange(&unreported, with: []).enumerated().map { index, line in
+      ClusterFeed.LogLine(
+        seed: seed, number: first + index, node: "\(line.node)",
+        text: "\(ServerRecording.stamp(at: line.time, after: lead)) \(line.text)")
+    }
   }
 
   func noteCertificateErrors(in lines: [String], of node: HostedNode) {

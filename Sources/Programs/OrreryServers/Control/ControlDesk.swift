@@ -118,6 +118,8 @@ final class ControlDesk {
       throw HTTPResponse(.contentTooLarge, text: reason)
     }
     let line: String = try verdicts.operations.add(request.body, of: node)
+    log.recording?.details?.noteRecordedEvent(
+      of: node.id.denseIndex, length: verdicts.operations.bytes.count)
     log.recording?.operations += options.plan.secrets.masking(line).utf8
     return HTTPResponse(json: "{}")
   }

@@ -23,6 +23,7 @@ extension Verdicts {
     count(.history)
     if case .unknown(let advice) = assessment.outcome { leaveUndecided(.history, because: advice) }
     guard assessment.outcome == .invalid else { return }
+    log.recording?.details?.anomalies += Self.anomalies(of: assessment, in: bytes, writtenBy: node)
     let anomaly: Anomaly? = assessment.harmfulAnomalies.first
     let text: String =
       anomaly.map { options.plan.secrets.masking($0.text) } ?? "no order of its operations is valid"
@@ -32,6 +33,23 @@ extension Verdicts {
       known.append(other.name)
       let detail: String = options.plan.secrets.masking(other.text)
       record(other, statement: "in \(name), \(detail)", writtenBy: node)
+    }
+  }
+
+  /// What a story needs of an invalid history.
+  ///
+  /// If no order is valid, the operations are the one that fits into none, and the last before it that does.
+  private static func anomalies(
+    of assessment: Assessment, in history: [UInt8], writtenBy node: NodeID?
+  ) -> [CapturedAnomaly] {
+    let unordered: [OperationID] =
+      assessment.explanation.map { $0.linearization.suffix(1) + [$0.operation] } ?? []
+    let named: [(name: String?, operations: [OperationID])] = assessment.harmfulAnomalies.map {
+      ($0.name, $0.operations)
+    }
+    return (named + [(nil, unordered)]).map {
+      CapturedAnomaly(
+        $0.name, in: history, of: node?.denseIndex, shownBy: $0.operations.map(\.position))
     }
   }
 

@@ -23,7 +23,7 @@ final class Verdicts {
   private(set) var hasSeenSetup: Bool = false
   /// The time of the node that is running; the whole boot is the world's first nanosecond.
   var now: Instant = .start + Nanoseconds(1)
-  private let log: ClusterLog
+  let log: ClusterLog
   private let options: ServerOptions
   private var assertions: Assertions
   /// The doubts, and the violations that do not end the run.

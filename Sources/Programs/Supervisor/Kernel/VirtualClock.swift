@@ -34,7 +34,7 @@ final class VirtualClock {
   /// What the monotonic clock shows when a run starts.
   private let uptime: Nanoseconds
   /// The uptime without variations; it is not zero, which some runtimes take for "unset".
-  private static let usualUptime: Nanoseconds = .seconds(1_000)
+  static let usualUptime: Nanoseconds = .seconds(1_000)
   /// The virtual time that every trapped call takes, so that a loop which waits for the clock comes to an end.
   private static let callCost: Nanoseconds = Nanoseconds(200)
   /// How many polls (clock readings or yields) take no time after the clock is stopped.

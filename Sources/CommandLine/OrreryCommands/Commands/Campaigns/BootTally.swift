@@ -19,6 +19,8 @@ final class BootTally {
   private var hasSnapshotMismatch: Bool = false
   /// The run that had been under way for longest when the campaign was stopped.
   private(set) var unfinished: Question?
+  /// What each node had logged in that run.
+  private(set) var unfinishedLogs: [String: String] = [:]
 
   init(_ files: [ScenarioFile]) {
     self.files = files
@@ -29,7 +31,9 @@ final class BootTally {
   func makeWorkers() -> ProcessWorkers {
     var workers: ProcessWorkers = ProcessWorkers(files, interruption: .ignored, usesSnapshots: true)
     workers.onSnapshotMismatch = { self.hasSnapshotMismatch = true }
-    workers.onUnfinished = { self.unfinished = $0 }
+    workers.onUnfinished = {
+      (self.unfinished, self.unfinishedLogs) = ($0, $1.texts(ofSeed: $0.seed))
+    }
     return workers
   }
 

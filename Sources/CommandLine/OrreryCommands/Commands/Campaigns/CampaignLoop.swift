@@ -129,6 +129,9 @@ struct CampaignLoop {
     progress.end(
       because: servers.edits.hasFound ? Self.edited : reason ?? "all of its runs are made")
     guard !servers.edits.hasFound else { return }
+    if Interrupt.isRequested, let run = boots.unfinished {
+      ServerFiles.keep(logs: boots.unfinishedLogs, ofSeed: run.seed, in: files[run.scenario])
+    }
     progress.suggestFollowing(boots.unfinished, among: files, hasResults: standing.result.runs > 0)
   }
 

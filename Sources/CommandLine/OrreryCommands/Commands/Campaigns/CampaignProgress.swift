@@ -117,7 +117,7 @@ struct CampaignProgress {
     write("\(clock(Date())) stopped: \(reason)\n")
   }
 
-  /// Tells somebody who has waited in vain for external programs how to see their logs, which no worker keeps.
+  /// Tells somebody who has waited in vain for external programs how to follow their logs.
   func suggestFollowing(_ run: Question?, among files: [ScenarioFile], hasResults: Bool) {
     guard let run, files[run.scenario].runsPrograms, !context.options.isQuiet,
       !hasResults || Interrupt.isRequested

@@ -102,7 +102,22 @@ struct ServerFiles {
     return recording
   }
 
-  private func folder(of seed: UInt64) -> String {
+  /// Writes the logs, by node, of a campaign's run that Ctrl-C has ended.
+  static func keep(logs: [String: String], ofSeed seed: UInt64, in file: ScenarioFile) {
+    let folder: String = folder(of: seed, in: file) + "-interrupted"
+    guard !logs.isEmpty else { return }
+    do throws(CommandFailure) {
+      try? FileManager.default.removeItem(atPath: folder)
+      for (node, text) in logs { try OutputFile.write(text, to: "\(folder)/\(node).log") }
+      StandardError.write("the logs of the interrupted run are in \(folder)/\n")
+    } catch {
+      StandardError.write(error.text)
+    }
+  }
+
+  private func folder(of seed: UInt64) -> String { Self.folder(of: seed, in: file) }
+
+  private static func folder(of seed: UInt64, in file: ScenarioFile) -> String {
     let name: String = String(file.scenario.name.prefix { $0 != "?" }).replacing("/", with: "-")
     return "\(Self.root)/\(name.fitForFileName)@\(SeedText.format(seed))"
   }

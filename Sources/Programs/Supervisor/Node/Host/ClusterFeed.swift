@@ -11,8 +11,24 @@ package final class ClusterFeed: Sendable {
     package let time: RawInstant
     /// The text for the progress line: the run's virtual time, and what its nodes wait for.
     package let text: String
+    /// What the nodes have logged since the last status.
+    package var lines: [LogLine] = []
 
     package init(time: RawInstant, text: String) { (self.time, self.text) = (time, text) }
+  }
+
+  /// A line that a node has logged in a run that is under way.
+  package struct LogLine: Equatable, Sendable {
+    package let seed: UInt64
+    /// Its place among the lines of all nodes of the run, from zero.
+    package let number: Int
+    package let node: String
+    /// The line, after the seconds of the run.
+    package let text: String
+
+    package init(seed: UInt64, number: Int, node: String, text: String) {
+      (self.seed, self.number, self.node, self.text) = (seed, number, node, text)
+    }
   }
 
   private let board: Mutex<(isAsked: Bool, status: Status?)> = Mutex((false, nil))

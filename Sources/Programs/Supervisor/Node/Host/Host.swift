@@ -120,11 +120,6 @@ final class Host: ServerHost {
   var hasExceededCapacity: Bool { disk.hasExceededCapacity }
   var diskErrors: (full: Int, failed: Int) { disk.errors }
 
-  var history: [UInt8]? {
-    let file: Descriptor? = Descriptor.open("\(annex)/out/history", flags: O_RDONLY | O_NONBLOCK)
-    return file.map { $0.bytes(at: 0, count: min($0.status.st_size, 1 << 30)) }
-  }
-
   var assertionsInode: Inode? {
     Descriptor.open("\(annex)/out/assertions.jsonl", flags: O_RDONLY)?.status.inode
   }
@@ -230,6 +225,7 @@ final class Host: ServerHost {
       if stack.bufferedBytes > NetworkStack.mostBuffered { step.program.failure = .exceedsBuffers }
     }
     runOldInstance(at: now, wallClock: wallClock, into: &step)
+    captureHistory(at: now, wallClock: wallClock)
     reportSideDisks()
     stopFailedProgram(in: &step)
     for each in disks { each.noteClosedFiles() }

@@ -68,8 +68,12 @@ package final class ServerRecording: @unchecked Sendable {
   package func stamp(of line: Line) -> String { Self.stamp(of: line, after: lead) }
 
   private static func stamp(of line: Line, after lead: RawInstant?) -> String {
-    guard let time = line.time else { return "setup" }
-    return (lead == nil ? "boot+" : "") + CallLog.seconds(of: time - (lead ?? 0))
+    line.time.map { stamp(at: $0, after: lead) } ?? "setup"
+  }
+
+  /// The seconds of the run for a line of a log; `lead` is the length of the boot, once that is over.
+  package static func stamp(at time: RawInstant, after lead: RawInstant?) -> String {
+    (lead == nil ? "boot+" : "") + CallLog.seconds(of: time - (lead ?? 0))
   }
 
   package func add(refusal name: String, to nodeIndex: Int, at time: RawInstant) {
