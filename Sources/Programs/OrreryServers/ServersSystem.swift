@@ -18,6 +18,7 @@ extension System {
       workloads: StrictObject.workloadNames,
       judges: Judge.maelstrom + Judge.ofDrivers
     ) { (scenario, _) throws(ScenarioError) in try scenario.serversSetup() }
+    .warning(HistoryCriterion.warnings)
   }
 }
 

@@ -14,7 +14,7 @@ struct RecordedHistory {
   }
 
   static let mebibytes: Int = 64
-  private static let keys: [String] = ["type", "f", "value", "key", "process"]
+  private static let keys: [String] = ["type", "f", "value", "key", "process", "final"]
   private static let types: [String] = ["invoke", "ok", "fail", "info"]
 
   private(set) var bytes: [UInt8] = []

@@ -1,9 +1,6 @@
-import Checking
 import Determinism
-import Histories
 import OrreryDrivers
 import OrreryTCP
-import PropertyCheckers
 import ProtocolKit
 import Scenarios
 import Simulation
@@ -34,7 +31,7 @@ struct ServerOptions: Sendable {
   /// Nil unless the test program's tests assume healthy servers.
   @Boxed private(set) var ordinaryTests: OrdinaryTests?
   /// What judges the history that a test program writes.
-  private(set) var checker: (@Sendable (History) throws(SpecificationError) -> Assessment)?
+  @Boxed private(set) var checker: HistoryCriterion?
   /// The nodes over which the clients are spread at first.
   private(set) var servers: [NodeID] = []
   /// The refusals that no finding is to name.
@@ -225,7 +222,7 @@ struct ServerOptions: Sendable {
       try control.read(&section)
       expectsConnections = try section.value("must_connect", default: .flag(false)).boolean()
       ordinaryTests = try section.optional("ordinary_tests")?.object(OrdinaryTests.init)
-      if let value = section.optional("checker") { try read(checker: value) }
+      checker = try HistoryCriterion(&section)
       return
     }
     try read(workload: name, in: &section, mappedBy: http)
@@ -258,20 +255,6 @@ struct ServerOptions: Sendable {
       throw value.failure("test templates need an image")
     }
     clients = .templates
-  }
-
-  private mutating func read(checker value: StrictValue) throws(ScenarioError) {
-    let name: String = try value.string()
-    if let model = Models.named(name) {
-      checker = { (history) throws(SpecificationError) in Assessment(try model.check(history)) }
-    } else if let named = Checkers.named(name) {
-      checker = { (history) throws(SpecificationError) in try named.check(history) }
-    } else {
-      let hint: String? = Suggestion.hint(
-        for: name, among: Models.all.map(\.name) + Checkers.all.map(\.name))
-      throw value.failure(
-        "unknown model or checker \"\(name)\"", hint: hint ?? "such as cas-register")
-    }
   }
 
   /// Takes the folder that has the most of the files which the scenario names.

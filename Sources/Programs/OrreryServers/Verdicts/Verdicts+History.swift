@@ -15,7 +15,7 @@ extension Verdicts {
     guard let checker = options.checker else { return }
     let assessment: Assessment
     do {
-      assessment = try checker(HistoryReader.read(bytes))
+      assessment = try checker.check(HistoryReader.read(bytes))
     } catch {
       return leaveUndecided(
         .history, because: "\(name) cannot be judged: \(options.plan.secrets.masking("\(error)"))")
