@@ -29,6 +29,7 @@ extension BrokerConfiguration {
     .choice("flush", \.flush),
     .duration("flush_interval", \.flushInterval, atLeast: .milliseconds(1)),
     .choice("unclean_election", \.uncleanElection),
+    .choice("eligible_leaders", \.eligibleLeaders),
     .choice("reads", \.reads),
     .choice("polling", \.polling),
     .choice("reassignment", \.reassignment),
@@ -96,7 +97,12 @@ extension BrokerConfiguration {
 
   /// The setting by which an election may lose committed records, if there is one.
   var electionWaiver: String? {
-    if flush == .inBackground { return "flush: \"\(flush.rawValue)\"" }
+    if flush == .inBackground {
+      // With a minimum of one, no replica but the last in the ISR would be eligible anyway.
+      let forgetsReplicas: Bool = eligibleLeaders == .off && leastInSync > 1
+      return "flush: \"\(flush.rawValue)\""
+        + (forgetsReplicas ? " with eligible_leaders: \"off\"" : "")
+    }
     return uncleanElection == .never ? nil : "unclean_election: \"\(uncleanElection.rawValue)\""
   }
 

@@ -19,6 +19,13 @@ struct BrokerConfiguration: ValidatedConfiguration {
     case allowed
   }
 
+  /// Whether the controller remembers replicas that left the ISR with every committed record (KIP-966).
+  enum EligibleLeaders: String, Hashable, Sendable, CaseIterable {
+    case on
+    /// Only the last member of the ISR may lead again, even if it returns without the end of its log.
+    case off
+  }
+
   /// Whether partitions move from broker to broker.
   enum Reassignment: String, Hashable, Sendable, CaseIterable {
     case never
@@ -62,6 +69,7 @@ struct BrokerConfiguration: ValidatedConfiguration {
   /// How often records are flushed in the background.
   var flushInterval = Nanoseconds.milliseconds(100)
   var uncleanElection = UncleanElection.never
+  var eligibleLeaders: EligibleLeaders = .on
   var reads = Reads.leader
   var connections: Connections = .unordered
   var polling: Polling = .periodic

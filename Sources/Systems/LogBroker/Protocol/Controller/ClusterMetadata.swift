@@ -36,6 +36,7 @@ struct ClusterMetadata: ReplicatedApplication {
   private var least = 1
   /// Whether a replica may lead that is not known to have everything, if no other replica is there.
   private var isUncleanAllowed = false
+  private var eligibleLeaders: BrokerConfiguration.EligibleLeaders = .on
   private var defects: LogBrokerDefects = []
 
   init() {}
@@ -44,6 +45,7 @@ struct ClusterMetadata: ReplicatedApplication {
   mutating func create(_ configuration: BrokerConfiguration) {
     least = configuration.leastInSync
     isUncleanAllowed = configuration.uncleanElection == .allowed
+    eligibleLeaders = configuration.eligibleLeaders
     defects = configuration.defects
     for partition in configuration.partitions {
       let replicas = configuration.replicas(of: partition)
@@ -120,12 +122,16 @@ extension ClusterMetadata {
   }
 
   /// Changes who is in sync; while too few are, nothing more counts, and who leaves still has everything.
+  ///
+  /// Without eligible leaders, Kafka leaves the last member in the ISR. Here that member alone is eligible, or
+  /// is elected as the last leader if its log is incomplete: the same broker leads, and the rules learn of the loss.
   private func set(
     _ state: inout PartitionState, inSync: [NodeID], dropping lost: NodeID? = nil
   ) {
     let left = state.inSync.filter { !inSync.contains($0) }
     let known = state.eligible + left.filter { !state.eligible.contains($0) }
-    let countsMore = inSync.count >= least || defects.contains(.lastReplicaStanding)
+    let enough: Int = eligibleLeaders == .on ? least : 1
+    let countsMore = inSync.count >= enough || defects.contains(.lastReplicaStanding)
     state.eligible = countsMore ? [] : known.filter { $0 != lost && !inSync.contains($0) }
     state.inSync = inSync
   }
