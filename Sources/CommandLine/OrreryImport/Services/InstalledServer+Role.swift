@@ -38,7 +38,7 @@ extension InstalledServer {
     case .mongodb: "Waiting for connections"
     case .rabbitmq: "Server startup complete"
     case .etcd: "ready to serve client requests"
-    case .redis, .valkey, .memcached, .nats: nil
+    case .redis, .valkey, .memcached, .nats, .kafka: nil
     }
   }
 
@@ -73,6 +73,7 @@ extension InstalledServer {
     switch kind {
     case .postgres: return postgres(with: settings)
     case .mysql, .mariadb: return mysql(with: settings)
+    case .kafka: preconditionFailure("Kafka is no single program, and has `KafkaDistribution`")
     case .redis, .valkey: return ([], head + ["--protected-mode", "no", "--dir", "/node"])
     case .memcached: return ([], head + ["-o", "no_lru_maintainer"])
     case .nats: return ([], head + ["--jetstream", "--store_dir", "data"])
@@ -155,7 +156,7 @@ extension InstalledServer {
   }
 
   /// Returns a command that runs lines of shell code; `values` become `$1` and so on, and thus need no quoting.
-  private static func shell(_ lines: [String], with values: [String]) -> [String] {
+  static func shell(_ lines: [String], with values: [String]) -> [String] {
     ["/bin/sh", "-ec", lines.joined(separator: "; "), "sh"] + values
   }
 }

@@ -5,6 +5,8 @@ import OrreryServers
 import Terminal
 
 /// The executable of a server such as Redis or PostgreSQL that is installed on this machine.
+///
+/// Kafka is a folder of scripts and libraries, which `KafkaDistribution` finds.
 struct InstalledServer {
   let kind: UsualServer
   let path: String
@@ -89,6 +91,7 @@ extension UsualServer {
     case .mongodb: ["mongod"]
     case .rabbitmq, .nats: [rawValue + "-server"]
     case .postgres, .memcached, .etcd: [rawValue]
+    case .kafka: []
     }
   }
 
@@ -97,7 +100,7 @@ extension UsualServer {
     switch self {
     case .postgres: ("postgresql", "postgresql")
     case .mysql, .mariadb: ("mariadb-server", "mysql-server")
-    case .mongodb: (nil, rawValue)
+    case .mongodb, .kafka: (nil, rawValue)
     case .etcd: ("etcd-server", rawValue)
     case .redis, .valkey, .memcached, .rabbitmq, .nats: (programs[0], programs[0])
     }

@@ -9,13 +9,19 @@ struct ServerSettings {
 
   let kind: UsualServer
   private(set) var arguments: [String] = []
+  /// The Compose service's `entrypoint` and `command` together.
+  private(set) var commandLine: [String] = []
+  /// For Kafka, the settings that its image makes of the variables.
+  private(set) var broker: KafkaBroker = KafkaBroker()
+  /// The Compose service's published ports, such as `8080:80`.
+  private var published: [String] = []
   /// The server's environment variables, without those whose values may be secret.
   private(set) var variables: [Variable] = []
   /// The names of the server's environment variables whose values come from a `.env` file or the shell, and so may be
   /// secrets that Orrery must not copy.
   ///
   /// It also has the word `command` if part of the Compose service's command comes from there.
-  private var hidden: [String] = []
+  private(set) var hidden: [String] = []
   /// Whether the Compose service's `entrypoint` or `command` starts something other than the server's executable, such
   /// as a shell script.
   private var hasOwnProgram: Bool = false
@@ -42,21 +48,28 @@ struct ServerSettings {
     }
     for (name, text, isLiteral) in all where value(of: [name]) == nil && !hidden.contains(name) {
       let isName: Bool = ["_USER", "_USERNAME", "_DB", "_DATABASE"].contains(where: name.hasSuffix)
-      if isLiteral || isName { variables.append((name, text)) } else { hidden.append(name) }
+      let isPublic: Bool = isLiteral || isName || kind == .kafka && KafkaImage.isPublic(name)
+      if isPublic { variables.append((name, text)) } else { hidden.append(name) }
     }
     let words: [String] = ["entrypoint", "command"].flatMap { service.keys[[$0]]?.scalars ?? [] }
     let program: String? = words.first.flatMap { $0.hasPrefix("-") ? nil : $0.fileName }
     hasOwnProgram = program.map { !kind.programs.contains($0) } ?? false
-    arguments = words.dropFirst(program == nil ? 0 : 1).map {
-      ComposeVariables().expanding($0[...])
-    }
+    commandLine = words.map { ComposeVariables().expanding($0[...]) }
+    arguments = Array(commandLine.dropFirst(program == nil ? 0 : 1))
     if !words.allSatisfy(isLiteral) { hidden.append("command") }
+    published = service.keys[["publish"]]?.scalars ?? []
+    if let image = service.kafkaImage {
+      broker = KafkaBroker(of: image, variables: variables, host: service.role)
+    }
   }
 
   private var isMySQL: Bool { [.mysql, .mariadb].contains(kind) }
 
   /// The port on which the server listens.
-  var port: String { argument(after: ["--port", "-p"]) ?? "\(kind.port)" }
+  var port: String {
+    kind == .kafka
+      ? "\(broker.port(among: published))" : argument(after: ["--port", "-p"]) ?? "\(kind.port)"
+  }
 
   var user: String {
     switch kind {
@@ -82,6 +95,11 @@ struct ServerSettings {
   var rootPassword: String { value(of: Self.rootPasswordNames) ?? "" }
 
   private static let rootPasswordNames: [String] = ["MARIADB_ROOT_PASSWORD", "MYSQL_ROOT_PASSWORD"]
+
+  /// Kafka's clients read no variable, but applications mostly give them one of these.
+  private static let kafkaAddressNames: [String] = [
+    "KAFKA_BOOTSTRAP_SERVERS", "KAFKA_BROKERS", "SPRING_KAFKA_BOOTSTRAP_SERVERS",
+  ]
 
   private var passwordNames: [String] {
     switch kind {
@@ -115,12 +133,15 @@ struct ServerSettings {
     // It takes any password.
     if kind == .postgres { hidden.removeAll(where: passwordNames.contains) }
     let needed: [String] = passwordNames + (isMySQL ? Self.rootPasswordNames : []) + ["command"]
-    if let name = hidden.first(where: needed.contains) {
-      return "its \(name) comes from a variable, whose value no scenario may hold"
-    }
+    if let name = hidden.first(where: needed.contains) { return Self.obstacle(hiding: name) }
     if kind == .mongodb, !password.isEmpty { return "it has a root user" }
     let isFixed: Bool = [.mongodb, .rabbitmq].contains(kind) && !arguments.isEmpty
     return hasOwnProgram || isFixed ? "it has a command of its own" : nil
+  }
+
+  /// Says that a value which a server needs, such as its password, is not known.
+  static func obstacle(hiding name: String) -> String {
+    "its \(name) comes from a variable, whose value no scenario may hold"
   }
 
   /// Returns the environment variables, such as `DATABASE_URL`, by which the user's tests find the server at a port of
@@ -157,6 +178,7 @@ struct ServerSettings {
       case .rabbitmq: [("AMQP_URL", url("amqp")), ("RABBITMQ_URL", url("amqp"))]
       case .etcd: [("ETCDCTL_ENDPOINTS", "http://\(host):\(port)")]
       case .nats: [("NATS_URL", "nats://\(host):\(port)")]
+      case .kafka: Self.kafkaAddressNames.map { ($0, "\(host):\(port)") }
       }
     guard hidden.contains(where: (passwordNames + ["command"]).contains) else { return all }
     return all.filter { !["_URL", "_URI", "PASSWORD", "_PWD"].contains(where: $0.name.hasSuffix) }

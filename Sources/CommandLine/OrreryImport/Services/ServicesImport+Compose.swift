@@ -61,7 +61,7 @@ extension ServicesImport {
     unstartedServices.append(service.name)
   }
 
-  /// Leaves out the tests and the dashboards, and puts the servers first that wait for no other service.
+  /// Leaves out the tests, the dashboards and a needless ZooKeeper, and puts the servers first that wait for no other service.
   private func wanted(among all: [ComposeService], chosen: [String]) -> [ComposeService] {
     let needed: [String] = chosen + all.flatMap(\.dependencies).map(\.name)
     let tests: [String] = all.map(\.name).filter {
@@ -70,14 +70,18 @@ extension ServicesImport {
     let dashboards: [String] = all.filter {
       $0.isDashboard && !needed.contains($0.name) && !$0.hasImage
     }.map(\.name)
+    let rest: [ComposeService] = all.filter { !(tests + dashboards).contains($0.name) }
+    let keepers: [String] = Self.needlessZooKeepers(among: rest).filter { !chosen.contains($0) }
     for (names, reason) in [
       (tests, "being the project's tests"), (dashboards, "being only for people"),
+      (keepers, "since the installed Kafka needs no ZooKeeper"),
     ] where !names.isEmpty {
       caller.note("not started, \(reason): \(names.joined(separator: ", "))")
     }
-    let kept: [ComposeService] = all.filter { !(tests + dashboards).contains($0.name) }
+    let kept: [ComposeService] = rest.filter { !keepers.contains($0.name) }
     let isFirst = { (service: ComposeService) in
-      service.builder == nil && service.dependencies.isEmpty
+      service.builder == nil && !service.usesKafkaTools
+        && service.dependencies.allSatisfy { keepers.contains($0.name) }
     }
     return kept.filter(isFirst) + kept.filter { !isFirst($0) }
   }
@@ -117,22 +121,19 @@ extension ServicesImport {
       keys = keys.filled(with: [("memory_mib", .integer(ComposeService.usualMemory))])
       if settings != nil { keys = keys.setting("preemption", to: .flag(false)) }
     } else if var own = settings {
-      keys = try installedKeys(for: service, with: &own)
+      keys =
+        try own.kind == .kafka
+        ? kafkaKeys(for: service, with: own, among: all) : installedKeys(for: service, with: &own)
       settings = own
       allowForStart(of: own.kind)
     } else if let own = nginxKeys(for: service) {
       keys = own
-    } else if let error = service.platformError {
-      throw caller.failure("cannot use the image \(service.image)", error.description)
+    } else if let own = try kafkaJobKeys(for: service, among: all) {
+      keys = own
     } else {
-      let others: [String] = all.filter { $0.kind != nil }.map(\.name)
-      throw caller.failure(
-        "\(service.name) needs the image \(service.image), which is not on this machine",
-        "run docker pull \(service.image)",
-        others.isEmpty
-          ? "" : "or choose services, as in --with FILE:\(others.joined(separator: ","))")
+      throw failure(forImageOf: service, besides: all)
     }
-    if let settings {
+    if let settings, settings.broker.servesClients {
       let usual: String = "\(settings.port):\(settings.port)"
       if keys[["publish"]] == nil, !publishedPorts.contains(settings.port) {
         keys = keys.setting("publish", to: .list([.text(usual)]))
@@ -141,6 +142,21 @@ extension ServicesImport {
       if let mapping { add(settings.variablesOfClients(at: String(mapping.prefix { $0 != ":" }))) }
     }
     add(role: service.role, count: .integer(service.replicas), keys: keys)
+  }
+
+  /// Says that a service can run only in its image, which is missing or built for another platform.
+  private func failure(forImageOf service: ComposeService, besides all: [ComposeService])
+    -> CommandFailure
+  {
+    if let error = service.platformError {
+      return caller.failure("cannot use the image \(service.image)", error.description)
+    }
+    let others: [String] = all.filter { $0.kind != nil }.map(\.name)
+    return caller.failure(
+      "\(service.name) needs the image \(service.image), which is not on this machine",
+      "run docker pull \(service.image)",
+      others.isEmpty ? "" : "or choose services, as in --with FILE:\(others.joined(separator: ","))"
+    )
   }
 
   /// Prepares to run a Compose service in its container image, or fails if it needs what a simulated machine lacks,
@@ -174,28 +190,45 @@ extension ServicesImport {
     let server: InstalledServer = try InstalledServer(
       settings.kind, standingFor: service.image, for: caller)
     if let obstacle = settings.adaptToInstalledServer() {
-      throw caller.failure(
-        "the installed \(server.title) cannot stand in for \(service.name): \(obstacle)",
-        "change that, or run docker pull \(service.image)")
+      throw refusal(of: service, by: server.title, since: obstacle)
     }
+    noteSubstitute(server.title, for: service)
+    return server.keys(with: settings).filled(with: carriedKeys(of: service, losing: []))
+  }
+
+  /// Says why the installed server with that title cannot replace a service's image.
+  func refusal(of service: ComposeService, by title: String, since obstacle: String)
+    -> CommandFailure
+  {
+    caller.failure(
+      "the installed \(title) cannot stand in for \(service.name): \(obstacle)",
+      "change that, or run docker pull \(service.image)")
+  }
+
+  /// Tells the user that the installed server with that title replaces a service's image.
+  func noteSubstitute(_ title: String, for service: ComposeService) {
     caller.note(
-      service.platformError.map { "\(service.image): \($0); using the installed \(server.title)" }
-        ?? "no image \(service.image) here; using the installed \(server.title)")
+      service.platformError.map { "\(service.image): \($0); using the installed \(title)" }
+        ?? "no image \(service.image) here; using the installed \(title)")
     if service.dockerfile != nil {
       caller.note("not carried over of \(service.name): its Dockerfile")
     }
+  }
+
+  /// Returns the keys of a service that an installed server keeps, and names what it loses, beginning with `others`.
+  func carriedKeys(of service: ComposeService, losing others: [String]) -> [(String, JSON5Value)] {
     // Only a container's files are interpolated, and may lie inside one another.
     let files: [(step: String, value: JSON5Value)] = service.keys[["files"]]?.children ?? []
     let dropped: [String] = files.filter { path, source in
       source[["content"]]?.scalar?.contains("$") == true
         || files.contains { path.hasPrefix($0.step + "/") }
     }.map(\.step)
-    let lost: [String] = dropped + service.lostVolumes
+    let lost: [String] = others + dropped + service.lostVolumes
     if !lost.isEmpty {
       caller.note("not carried over of \(service.name): \(lost.joined(separator: "; "))")
     }
     let own: JSON5Value = service.keys.changing(["files"]) { $0.removing(dropped) } ?? service.keys
-    return server.keys(with: settings).filled(with: Self.standInKeys(of: own))
+    return Self.standInKeys(of: own)
   }
 
   /// Those keys of a converted service that mean the same for an installed server.
@@ -214,11 +247,15 @@ extension ComposeService {
   ///
   /// An image that is built on such a server, with no command of its own, counts as that server.
   var kind: UsualServer? {
-    let base: String? = dockerfile.flatMap {
-      $0.command.isEmpty && $0.entrypoint.isEmpty ? $0.base : nil
-    }
-    return UsualServer(named: Self.product(of: image))
-      ?? base.flatMap { UsualServer(named: Self.product(of: $0)) }
+    if kafkaImage != nil { return usesKafkaTools ? nil : .kafka }
+    // Other images with the name `kafka` take other variables.
+    return [image, plainBase].compactMap { $0.flatMap { UsualServer(named: Self.product(of: $0)) } }
+      .first { $0 != .kafka }
+  }
+
+  /// The image on which its Dockerfile builds; nil if it has none, or one that sets a command.
+  var plainBase: String? {
+    dockerfile.flatMap { $0.command.isEmpty && $0.entrypoint.isEmpty ? $0.base : nil }
   }
 
   /// The volumes that it shares with other services, which only containers do.
@@ -245,13 +282,14 @@ extension ComposeService {
     let products: [String] = [
       "adminer", "pgadmin4", "pgweb", "phpmyadmin", "mongo-express", "redis-commander",
       "redisinsight", "flower",
-      "grafana", "prometheus", "portainer", "portainer-ce", "kafka-ui", "kafdrop",
+      "grafana", "prometheus", "portainer", "portainer-ce", "kafka-ui", "kafdrop", "akhq",
+      "kafka-manager", "cp-enterprise-control-center",
     ]
     return products.contains(Self.product(of: image))
   }
 
   /// Whether the service's image is on this machine; false also if the container engine does not answer.
-  fileprivate var hasImage: Bool { (try? localImage.get()) != nil }
+  var hasImage: Bool { (try? localImage.get()) != nil }
 
   /// The error from loading the service's image if that is on this machine but built for another platform; otherwise
   /// nil.

@@ -30,7 +30,7 @@ package struct ServicesImport {
   ///
   /// A higher number saves time, but tests fewer different start-ups.
   private static let runsPerBoot: Int = 8
-  /// The simulated time allowed for a container image or RabbitMQ to become ready (the option `ready_within`), since
+  /// The simulated time allowed for a container image, RabbitMQ or Kafka to become ready (the option `ready_within`), since
   /// they can need more than the default.
   private static let slowStartLimit: String = "120s"
 
@@ -144,11 +144,11 @@ package struct ServicesImport {
   /// Adjusts the options for a server that is slow to start, so that several runs resume from a snapshot of one
   /// start-up.
   ///
-  /// RabbitMQ and container images, for which `kind` is nil, also get more time to become ready.
+  /// RabbitMQ, Kafka and container images, for which `kind` is nil, also get more time to become ready.
   mutating func allowForStart(of kind: UsualServer?) {
     if let kind, [.redis, .valkey, .memcached].contains(kind) { return }
     options = options.setting("runs_per_boot", to: .integer(Self.runsPerBoot))
-    guard kind == nil || kind == .rabbitmq else { return }
+    guard kind == nil || kind == .rabbitmq || kind == .kafka else { return }
     options = options.setting("ready_within", to: .text(Self.slowStartLimit))
   }
 
@@ -163,14 +163,20 @@ package struct ServicesImport {
     guard !publishedPorts.contains("\(kind.port)") else {
       throw caller.failure("--with names two servers for port \(kind.port)", "remove \(name)")
     }
-    let server: InstalledServer = try InstalledServer(kind, for: caller)
-    if server.isOfOtherProduct {
-      caller.note("the installed \(server.title) stands in for \(name)")
+    let settings: ServerSettings = ServerSettings(of: kind)
+    let keys: JSON5Value
+    if kind == .kafka {
+      keys = try KafkaDistribution(standingFor: nil, for: caller).keys(of: settings.broker)
+    } else {
+      let server: InstalledServer = try InstalledServer(kind, for: caller)
+      if server.isOfOtherProduct {
+        caller.note("the installed \(server.title) stands in for \(name)")
+      }
+      keys = server.keys(with: settings)
     }
     allowForStart(of: kind)
-    let settings: ServerSettings = ServerSettings(of: kind)
     let port: JSON5Value = .list([.text("\(kind.port):\(kind.port)")])
-    add(role: kind.rawValue, keys: server.keys(with: settings).setting("publish", to: port))
+    add(role: kind.rawValue, keys: keys.setting("publish", to: port))
     add(settings.variablesOfClients(at: "\(kind.port)"))
   }
 

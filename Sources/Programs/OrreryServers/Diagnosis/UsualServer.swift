@@ -1,6 +1,6 @@
 /// The servers that `orrery test --with` knows by name.
 package enum UsualServer: String, CaseIterable, Sendable {
-  case postgres, redis, valkey, mysql, mariadb, memcached, mongodb, rabbitmq, etcd, nats
+  case postgres, redis, valkey, mysql, mariadb, memcached, mongodb, rabbitmq, etcd, nats, kafka
 
   package var port: UInt16 {
     switch self {
@@ -12,6 +12,7 @@ package enum UsualServer: String, CaseIterable, Sendable {
     case .rabbitmq: 5_672
     case .etcd: 2_379
     case .nats: 4_222
+    case .kafka: 9_092
     }
   }
 }
