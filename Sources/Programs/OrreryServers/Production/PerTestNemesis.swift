@@ -27,6 +27,14 @@ final class PerTestNemesis: FaultPlacer, @unchecked Sendable {
   private static let longest: (waiting: Nanoseconds, outage: Nanoseconds) = (
     .milliseconds(250), .seconds(8)
   )
+  /// The length of a pause after which a worker is a zombie: another has taken over its work, and it does not know.
+  ///
+  /// It outlasts Kafka's session of 45 s with the rebalance that follows, and the leases of 30 s that are usual
+  /// elsewhere.
+  private static let takeover: Nanoseconds = .seconds(60)
+  /// A replicated worker is paused so many times more often than the preset's rates say, since no other fault that fits
+  /// into a test makes a zombie.
+  private static let takeoverFactor: UInt64 = 4
   /// A fault of the test's own HTTP request is so many times rarer, since it mostly shows only that tests do not retry.
   private static let ownRequestOdds: UInt64 = 4
 
@@ -110,8 +118,15 @@ final class PerTestNemesis: FaultPlacer, @unchecked Sendable {
     let longest: Nanoseconds =
       TestEpisodes.waitingKinds.contains(kind) ? Self.longest.waiting : Self.longest.outage
     return builder.entries(of: kind, at: node, on: point.link, from: begins).first.map {
-      FaultPlan.Entry(begins: $0.begins, lasts: min($0.lasts, longest), fault: $0.fault)
+      let lasts: Nanoseconds =
+        causesTakeover(kind, at: node)
+        ? min(Self.takeover, targets.scope.healsAt - begins) : min($0.lasts, longest)
+      return FaultPlan.Entry(begins: $0.begins, lasts: lasts, fault: $0.fault)
     }
+  }
+
+  private func causesTakeover(_ kind: FaultKind, at node: HostedNode) -> Bool {
+    kind == .processPause && targets.isReplicatedWorker(node)
   }
 
   private func weight(of kind: FaultKind, at node: HostedNode, for point: InjectionPoint) -> UInt64
@@ -125,6 +140,7 @@ final class PerTestNemesis: FaultPlacer, @unchecked Sendable {
       == true
     let perHour: UInt64 = UInt64(Nanoseconds.seconds(3_600).count / max(1, every.count))
     return perHour * (kind == .lostReply && point.isChange ? Self.lostChangeFactor : 1)
+      * (causesTakeover(kind, at: node) ? Self.takeoverFactor : 1)
       * targets.weight(of: kind, at: node)
       / (isOwnRequest && TestEpisodes.waitingKinds.contains(kind) ? Self.ownRequestOdds : 1)
   }

@@ -74,6 +74,14 @@ struct Targets {
     node.state == .ready && !isDependency(node) && node.host.processes.contains(where: \.isAtWork)
   }
 
+  /// Whether a node is one of several workers, such as the consumers of a group, which fetch their work themselves.
+  ///
+  /// If one of them falls silent for long enough, its lease or session ends and another takes over its work.
+  func isReplicatedWorker(_ node: HostedNode) -> Bool {
+    !node.isClient && !node.program.isMock && activity.graph.calls(node.id)
+      && !activity.graph.isCalled(node.id) && cluster.servers.count { $0.role == node.role } > 1
+  }
+
   /// Whether the servers are one replicated role, which is then under test as much as its clients.
   private var isOnlyReplicas: Bool {
     cluster.servers.count > 1 && cluster.servers.allSatisfy { $0.role == cluster.servers[0].role }
