@@ -22,3 +22,12 @@ def test_a_finding_is_excused_by_its_property_pattern_and_rate(suite, violated, 
     done = subprocess.run([sys.executable, SCRIPT, suite], input="{}\n" + json.dumps(summary), text=True,
                           capture_output=True)
     assert done.returncode == bool(complaint) and complaint in done.stderr
+
+
+@pytest.mark.parametrize("runs, complaint", [(45, ""), (80, "too frequent")])
+def test_assertions_that_fail_in_the_same_runs_are_counted_apart(runs, complaint):
+    names = "Raft encountered write error", "Stream encountered write error", "Filestore encountered write error"
+    findings = [{"property": name, "detail": "no space left on device", "runs": runs} for name in names]
+    done = subprocess.run([sys.executable, SCRIPT, "nats"], text=True, capture_output=True,
+                          input=json.dumps({"runs": 100, "unknown": 0, "findings": findings}))
+    assert done.returncode == bool(complaint) and complaint in done.stderr
