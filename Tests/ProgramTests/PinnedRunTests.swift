@@ -21,7 +21,8 @@ struct PinnedRunTests {
   private static let evidence: [String: [String]] = [
     "server-http": ["http-errors", "http-delays", "http-truncations", "datagrams-disturbed"],
     "server-connections": [
-      "connections-reset", "connections-dropped", "replies-lost", "segments-throttled",
+      "connections-reset", "connections-dropped", "replies-lost", "requests-held",
+      "segments-throttled",
       "moved-names-resolved", "lookups-failed",
     ],
     "server-processes": [

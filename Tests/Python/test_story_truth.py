@@ -437,6 +437,14 @@ failed_test("a later request is refused", 'connect(), time.sleep(2.5)\nfails(ask
             'connect()\nassert ask("RPUSH", "jobs") == "OK"', RESET, store=storing('return b"ERR full"'))
 failed_test("an unused connection is reset", 'connect(), time.sleep(2.5)\nfails(ask, "GET", "mode") and hang()', RESET)
 failed_test("the store's clock is stepped", "time.sleep(3)\nassert False", fault("clock-step", "store", step="60s"))
+RETRIED = """connect(), time.sleep(2.5)
+if fails(ask, "RPUSH", "set", "1"): connect(), ask("RPUSH", "set", "1")
+time.sleep(1.5)
+assert ask("LRANGE", "set") == '1'"""
+failed_test("a request arrives after its retry", RETRIED, fault("late-request", "store", request="RPUSH"))
+failed_test("a retry follows its request", RETRIED, lost_reply("RPUSH"))
+failed_test("a read arrives after its retry", 'connect(), time.sleep(2.5)\nwas_hit = fails(ask, "GET", "mode")\n'
+            'connect(), ask("GET", "mode"), time.sleep(1.5)\nassert not was_hit', fault("late-request", "store"))
 for name, length in ("a partition lasts until a crash", "3s"), ("a partition ends before a crash", "200ms"):
     worker = ASK + 'connect()\nif os.path.exists("was cut"): exit(1)\n' \
         'while not time.sleep(0.1): fails(connect) and open("was cut", "w")\n'
@@ -499,6 +507,9 @@ CLAIMS = [
      "a write follows a removal"),
     ("undoes no change to a file", "a write is synced before a removal", "a removal overtakes a write",
      "a wipe removes the files"),
+    # LateRequest
+    ("has given up on it, and after later requests", "a request arrives after its retry", "a retry follows its request",
+     "a read arrives after its retry"),
     # Recovery
     ("rolls back what it wrote for", "a lost truncation causes a rollback", "recovery skips a value, with no rollback"),
     ("would have committed that", "a lost truncation causes a rollback",
@@ -562,6 +573,7 @@ REASONS = [
     ("a request of the server that the clients call", "app reports the error", "the last request is struck"),
     ("a request of the application while the test ran", "app swallows the error", "the last request is struck"),
     ("a request of an operation that shows the violation", "a job runs twice", "a crash loses a job"),
+    ("it delayed a request until its client", "a request arrives after its retry", "a retry follows its request"),
     ("whose retry repeated a write", "shop charges for each try", "shop charges once"),
     ("it struck a request about ", "a request about the order is struck", "a crash follows the order"),
     ("it came later, and could undo", "a crash follows the order", "a crash precedes the order"),
@@ -679,6 +691,29 @@ def test_a_value_that_is_safely_on_disk_is_not_said_to_lack_durability(told):
     story = told("the value is safely on disk")
     assert has(story, "(synced at") and has(story, "Later reads must see an acknowledged write"), prose(story)
     assert not has(story, "durable"), prose(story)
+
+
+define("a log is written before and after a power loss", {"db": """import os, time
+log = os.open("log", os.O_CREAT | os.O_WRONLY | os.O_APPEND)
+if os.path.exists("started"):
+    os.write(log, b"b" * 70), time.sleep(0.1)
+    assert open("log").read().startswith("a"), "log is corrupt"
+open("started", "w"), os.sync(), time.sleep(1.5), os.write(log, b"a" * 500), time.sleep(99)
+"""}, IDLE, fault("power-loss", "db"))
+
+
+def test_writes_on_both_sides_of_a_power_loss_are_not_merged(told):
+    text = prose(told("a log is written before and after a power loss"))
+    assert "writes 500 bytes to log" in text and "writes 70 bytes to log" in text and "570" not in text, text
+
+
+def test_an_error_of_a_server_is_not_said_to_precede_the_failure_of_a_test(lab):
+    lab.write("server.py", 'import time\nprint("ERROR out of ink", flush=True), time.sleep(99)')
+    lab.write("s.json5", json.dumps({
+        "orrery": 1, "name": "s", "clients": {"command": ["/bin/false"]},
+        "system": {"protocol": "programs", "roles": {"db": 1},
+                   "options": {"programs": {"db": {"command": [*PYTHON, "server.py"], "ready": {"log": "ink"}}}}}}))
+    assert 'n1 logged "ERROR out of ink" in this run' in lab.orrery("run s.json5 --allow-scenario --no-story", 1)
 
 
 def test_a_headline_quotes_no_log(told):

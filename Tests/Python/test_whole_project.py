@@ -194,9 +194,9 @@ def test_late_tests_meet_as_many_faults_as_early_ones(shop):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("options", ["--seed 1 --runs 4", "--seed 1 --runs 4 --json", "--replay 1"])
+@pytest.mark.parametrize("options", ["--seed 1 --runs 4 --jobs 1", "--seed 1 --runs 4 --json", "--replay 1"])
 def test_a_test_that_cannot_run_twice_is_no_pass(shop, options):
-    output = run(shop, f"{FAULTS} {options}", 2, tests=1, KEY="fixed")
+    output = shop.orrery(COMMAND.replace("--jobs 1 ", "").format(f"{FAULTS} {options}"), 2, TESTS="1", KEY="fixed")
     assert re.search(r"recovery is not checked for \S*test_000", output)
 
 

@@ -5,7 +5,7 @@ import Text
 
 /// The key `variations` of `system.options`, by which each seed draws the machine on which the programs run.
 package struct VariationOptions: Sendable {
-  /// The default for how long one test may be stalled; docs/internals/flaky-tests.md says how it was chosen.
+  /// The default for how long one test may be stalled; docs/internals/scores.md says how it was chosen.
   package static let usualStallBudget: Nanoseconds = .milliseconds(250)
   /// The longest that a budget or a single stall may be, which keeps sums of stalls far from an overflow.
   package static let longestStall: Nanoseconds = .seconds(600)

@@ -1,0 +1,103 @@
+"""Where a story begins: at the operations of a test program's history, and at the bytes that hold a value."""
+import json
+import os
+import signal
+import subprocess
+from pathlib import Path
+
+import pytest
+from test_mechanisms import PYTHON, STORE, durable, fault
+from test_story_truth import ASK, PATH
+
+
+def write(lab, store, client, script, chaos="12s", **clients):
+    lab.write("driver.py", (Path(__file__).parents[2] / "python/orrery_sim/driver.py").read_text())
+    lab.write("store.py", store)
+    lab.write("client.py", client)
+    lab.write("s.json5", json.dumps({
+        "orrery": 1, "name": "s", "faults": {"script": script}, "phases": {"chaos": chaos, "quiet": "2s"},
+        "system": {"protocol": "programs", "roles": {"store": 1},
+                   "options": {"programs": {"store": {"command": [*PYTHON, "store.py"], "ready": {"port": 7000}}}}},
+        "clients": {"command": [*PYTHON, "client.py"], "count": 1, **clients}}))
+
+
+def story(lab):
+    """The story without reruns, whose suspect follows from the operations alone."""
+    return lab.report(lab.orrery("explain s.json5@1 --allow-scenario --depth sentence --json", **PATH))["story"]
+
+
+# The register forgets at the crash, long before the last fault and the exit.
+REGISTER = ASK + """import json, urllib.request
+%s
+def perform(function, value, *words):
+    record({"process": 0, "type": "invoke", "f": function, "value": value})
+    answer = ask(*words)
+    record({"process": 0, "type": "ok", "f": function, "value": value or (int(answer) if answer else None)})
+time.sleep(1), connect(), perform("write", 41, "RPUSH", "x", "41")
+time.sleep(3), connect(), perform("read", None, "LRANGE", "x")
+time.sleep(5), fails(ask, "GET", "mode")
+"""
+FILE = 'file = open(os.environ["ORRERY_HISTORY"], "w", %d)\nrecord = lambda event: print(json.dumps(%s), file=file)'
+WAYS = {
+    "line by line": FILE % (1, "event"),
+    "buffered, with the monotonic clock": FILE % (-1, '{**event, "time": time.monotonic_ns()}'),
+    "buffered, with the wall clock": FILE % (-1, '{**event, "time": time.time_ns()}'),
+    "through the control interface": 'record = lambda event: urllib.request.urlopen('
+                                     'os.environ["ORRERY_CONTROL"] + "/operations", json.dumps(event).encode())',
+}
+FAULTS = [fault("crash", "store", "2s", "100ms"), fault("connection-reset", "store", "8s")]
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_a_checkers_finding_is_told_from_its_operations(lab, way):
+    write(lab, STORE, REGISTER % WAYS[way], FAULTS, checker="register")
+    told = story(lab)
+    invoked = [(round(step["ns"] / 1e9), step["text"]) for step in told["happened"] if "n2 invokes" in step["text"]]
+    assert [time for time, _ in invoked] == [1, 4] and "write 41" in invoked[0][1] and "read" in invoked[1][1], told
+    assert "the crash at 2000.0 ms, is suspected" in told["cause"]["text"] and "exit" not in str(told["happened"]), told
+
+
+def test_operations_of_unknown_times_are_not_placed(lab):
+    write(lab, STORE, REGISTER % (FILE % (-1, "event")), FAULTS, checker="register")
+    told = story(lab)
+    assert "invokes" not in str(told["happened"]) and "whose times are unknown" in str(told["why"]), told
+
+
+# A store whose log is binary and not synced, beside a synced text file whose numbers are those of the values.
+LOGGING = durable(
+    "", 'items.append(value), open("segment", "ab").write(b"\\xff\\1" + value + b"\\xfe"), '
+        'put("%s", b"0\\n1\\nevents 0 " + value.partition(b"_")[0] + b"\\n")')
+DRIVER = ASK + """from driver import CRASH, errors_as, padding, serve, unpadded
+def perform(request):
+    with errors_as(CRASH, OSError):
+        connect()
+        if request["type"] == "read":
+            return {"value": [unpadded(word) for word in ask("LRANGE", "set").split()]}
+        ask("RPUSH", "set", f"{request['element']}{padding(request)}")
+serve(perform)
+"""
+
+
+@pytest.mark.parametrize("name, size", [("positions", 40), ("replication-offset-checkpoint", 0)])
+def test_an_offset_is_not_taken_for_the_lost_value(lab, name, size):
+    write(lab, LOGGING % name, DRIVER, [fault("crash", "store")], chaos="3s", workload="set", rate=4,
+          **({"value_bytes": [size, size]} if size else {}))
+    steps = " ".join(step["text"] for step in story(lab)["happened"])
+    assert not any(f"value {number} to {name}" in steps for number in range(20)), steps
+    assert not size or "to segment" in steps, steps
+
+
+@pytest.mark.slow
+def test_ctrl_c_in_a_campaign_keeps_the_logs_of_the_run_under_way(lab):
+    store = 'import socket, time\nkept = socket.create_server(("", 7000))\nprint("the first line", flush=True)\n' \
+        'while True: sum(range(10 ** 5)), time.sleep(0.001)'
+    write(lab, store, "import time\ntime.sleep(9999)", [], chaos="9999s")
+    words = "fuzz s.json5 --allow-scenario --seeds 7..8 --jobs 1".split()
+    command = [os.environ.get("ORRERY_PROGRAM") or "orrery", *words]
+    with subprocess.Popen(command, cwd=lab.folder, stderr=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True,
+                          env={**os.environ, "XDG_CACHE_HOME": str(lab.folder / "cache")}) as campaign:
+        assert any("seed 0x7" in line for line in campaign.stderr)
+        campaign.send_signal(signal.SIGINT)
+        assert "the logs of the interrupted run are in .orrery/runs/s@0x7-interrupted/" in campaign.stderr.read()
+    assert campaign.returncode == 130
+    assert "the first line" in (lab.folder / ".orrery/runs/s@0x7-interrupted/n1.log").read_text()
