@@ -1,3 +1,4 @@
+import OrreryImport
 import Determinism
 import Exploration
 import Reporting
@@ -23,7 +24,8 @@ struct RunText {
     self.context = context
     (reference, runsServers) = (file.reference, file.runsServers)
     servers = file.scenario(of: outcome.seed).cluster.serverCount
-    (reach, names) = (file.experiment.reach, ProductNames(file.productWords))
+    reach = file.experiment.reach
+    names = ProductNames(file.productWords, differences: file.products.omissions)
   }
 
   func write() {

@@ -76,6 +76,7 @@ struct ProductOverride {
   {
     var translation: Translation = Translation(
       of: [value], for: protocolName, in: document, source: source, at: value.span)
+    translation.bringsDefaults = false
     try product.translate(&translation)
     let entry: Translation.Entry? = translation.entries.first { $0.value?.isDefault == false }
     guard let entry, !entry.keys.isEmpty, entry.remark == nil else {

@@ -33,6 +33,13 @@ extension ProductScenario {
     return general + unapplied + replacements
   }
 
+  /// By the label of a summary's row, such as `lost`, the causes of that anomaly that the real software has and its
+  /// model lacks.
+  package var omissions: [String: [String]] {
+    Dictionary(grouping: sections.flatMap(\.translation.omissions), by: \.row.rawValue)
+      .mapValues { $0.map(\.cause) }
+  }
+
   /// A warning for each of the user's settings that looks like one that Orrery simulates, but takes no effect or only
   /// part of it.
   ///

@@ -44,6 +44,8 @@ struct Resemblance {
     for start in words.indices.suffix(Self.mostWords)
     where start == 0 || !Self.qualifiers.contains(words[start - 1]) {
       let tail: String = words[start...].joined()
+      // Many real settings end in this word, such as `inter.broker.protocol.version`.
+      guard start == 0 || tail != KafkaVersion.key else { continue }
       if let same = known.first(where: { $0.forms.contains(tail) }) { return same.name }
       // The end of a longer name is a typo only if little else could explain the likeness.
       guard start == 0 || tail.utf8.count >= Self.shortestTypoSuffix else { continue }

@@ -32,6 +32,11 @@ package struct Translation: Sendable {
     package var displacingKey: String?
   }
 
+  /// A row of the summary of a run, which says whether that has happened to any data.
+  package enum Row: String, Sendable {
+    case lost, duplicated, reordered, stale
+  }
+
   /// The name of the built-in simulated system that the scenario runs, such as `log-broker`.
   package let protocolName: String
   /// The JSON of the scenario file, including the options already derived for other software, such as Patroni's before
@@ -44,6 +49,10 @@ package struct Translation: Sendable {
   /// The simulator options that match fixed behaviour of the real software, such as Kafka's long polling; a value in
   /// the scenario file wins over them.
   private(set) var assumed: [(path: String, value: JSON5Value)] = []
+  /// The ways in which the real software, with these settings, can show an anomaly that its model cannot.
+  package private(set) var omissions: [(row: Row, cause: String)] = []
+  /// False if a single command-line argument is converted, beside which the scenario keeps its own values.
+  var bringsDefaults: Bool = true
   /// The error to report if these settings, perhaps defaults, cannot be run, as for a Flink job without a checkpoint
   /// interval.
   ///
@@ -96,6 +105,19 @@ package struct Translation: Sendable {
   /// as supported.
   mutating func read(_ names: String...) -> ProductValue? { record(names, default: nil) }
 
+  /// Returns the last value that the user gave for a setting under any of its names, which stays unsupported.
+  func peek(_ names: String...) -> ProductValue? { given.last { names.contains($0.name) } }
+
+  /// Records a `cause` of anomalies that the model lacks; a summary prints it where one of `rows` says "none".
+  mutating func omit(_ cause: String, from rows: Row...) {
+    omissions += rows.map { ($0, cause) }
+  }
+
+  /// Takes back what the settings have given the simulator option at `path`.
+  mutating func unset(_ path: String) {
+    for index in entries.indices { entries[index].keys.removeAll { $0.path == path } }
+  }
+
   /// Records that the real setting `value` gives the simulator option at `path`, such as `clients.acks`, the value
   /// `native`.
   ///
@@ -113,28 +135,28 @@ package struct Translation: Sendable {
   /// Attaches to a setting a warning on how the simulation differs from the real software; it is not shown for a
   /// default value.
   mutating func remark(on value: ProductValue, saying text: String) {
-    entries[index(of: value)].remark = text
+    let place: Int = index(of: value)
+    entries[place].remark = entries[place].remark.map { "\($0); \(text)" } ?? text
   }
 
   /// Copies the real software's integer setting `name`, such as Kafka's `min.insync.replicas`, to the simulator option
-  /// at `path`.
-  mutating func count(_ name: String, default defaultText: String, to path: String)
-    throws(ScenarioError)
-  {
-    let value: ProductValue = read(name, default: defaultText)
-    set(path, to: .integer(try value.integer()), from: value)
+  /// at `path`, whose limit is `most`.
+  mutating func count(
+    _ name: String, default defaultText: String, atMost most: Int64, to path: String
+  ) throws(ScenarioError) {
+    try set(path, toCount: read(name, default: defaultText), atMost: most)
   }
 
   /// Copies the real software's duration setting `name`, such as Kafka's `request.timeout.ms`, to the simulator option
   /// at `path`.
   ///
-  /// A bare number counts in `unit`.
+  /// A bare number counts in `unit`, and `least` is the option's minimum.
   mutating func duration(
     _ name: String, default defaultText: String, unit: Nanoseconds = .milliseconds(1),
-    to path: String
+    atLeast least: Nanoseconds = shortestTimer, to path: String
   ) throws(ScenarioError) {
     let value: ProductValue = read(name, default: defaultText)
-    set(path, to: .duration(try value.duration(unit: unit)), from: value)
+    set(path, toTimer: try value.duration(unit: unit), atLeast: least, from: value)
   }
 
   /// Converts the real software's setting `name`, which takes one of several words, into the simulator option at

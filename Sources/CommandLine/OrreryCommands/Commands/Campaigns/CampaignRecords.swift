@@ -35,6 +35,8 @@ struct CampaignHeader: Codable {
   var boots: [String: ChosenBoots]?
   /// The products' words for the keys of each scenario, so that `merge` needs no files; absent without any.
   let product_settings: [String: [String: String]]?
+  /// For each scenario and row of the summary, the causes that its products have and their models lack.
+  let product_omissions: [String: [String: [String]]]?
   /// What the runs of each scenario of external programs depend on; absent without any.
   let programs: [String: ProgramRecord]?
   /// The options and the command of `orrery test`; absent for any other campaign.
@@ -57,6 +59,8 @@ struct CampaignHeader: Codable {
       ($0.scenario.name, $0.productWords)
     }
     product_settings = words.isEmpty ? nil : Dictionary(words) { first, _ in first }
+    let omitted = files.map { ($0.scenario.name, $0.products.omissions) }.filter { !$1.isEmpty }
+    product_omissions = omitted.isEmpty ? nil : Dictionary(omitted) { first, _ in first }
     let records = files.compactMap { file in file.programRecord.map { (file.scenario.name, $0) } }
     programs = records.isEmpty ? nil : Dictionary(records) { first, _ in first }
     let chosen: [(String, ChosenBoots)] = files.compactMap { file in
@@ -98,7 +102,10 @@ struct CampaignHeader: Codable {
       return test?.text(seed: seed) ?? replay(run(of: scenario, seed: seed))
     }
     if test != nil { review.replayOfFinding = replay }
-    review.productNames = (product_settings ?? [:]).mapValues { ProductNames($0) }
+    for (scenario, words) in product_settings ?? [:] {
+      review.productNames[scenario] = ProductNames(
+        words, differences: product_omissions?[scenario] ?? [:])
+    }
     review.runsForValues = (boots ?? [:]).compactMapValues(\.runs_for_values)
     review.repositoryPath = RepositoryRoot().relative
     return review

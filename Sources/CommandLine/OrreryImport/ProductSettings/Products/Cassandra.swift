@@ -28,10 +28,14 @@ extension RealProduct {
     try settings.cassandraLevel(settings.read("write_consistency") ?? both, isRead: false)
     let timeout: ProductValue = settings.read(
       "basic.request.timeout", prefix + "basic.request.timeout", default: "2 seconds")
-    let limit: Nanoseconds = try timeout.duration(unit: .milliseconds(1))
-    guard limit > .zero else {
-      throw timeout.failure(
-        "cannot be 0: the model's clients notice a dead node only by their timeout")
+    var limit: Nanoseconds = try timeout.duration(unit: .milliseconds(1))
+    if limit == .zero {
+      limit = Translation.cassandraHeartbeat
+      settings.remark(
+        on: timeout,
+        saying:
+          "runs as \(DurationText.format(limit)): the model's clients notice a dead node only "
+          + "by their timeout")
     }
     settings.set("clients.timeout", to: .duration(limit), from: timeout)
   }
@@ -39,17 +43,24 @@ extension RealProduct {
 
 extension Translation {
   private static let options: String = "system.options."
+  /// The interval of the driver's heartbeats, by which it notices a dead node if requests have no timeout.
+  fileprivate static let cassandraHeartbeat: Nanoseconds = .seconds(30)
+  /// The model's limits on the replicas of a key, and on the tokens of a node.
+  private static let mostReplicas: Int64 = 31
+  private static let mostTokens: Int64 = 256
 
   fileprivate mutating func cassandraReplication() throws(ScenarioError) {
     let factor: ProductValue = read(
       "replication_factor", "replication.replication_factor", default: "1")
-    let count: Int64 = try factor.integer()
-    set(Self.options + "replicas", to: .integer(count), from: factor)
+    let count: Int64 = min(try factor.integer(), Self.mostReplicas)
+    try set(Self.options + "replicas", toCount: factor, atMost: Self.mostReplicas)
+    require(count, of: "server", for: factor)
     // They apply to requests without a level, and must not exceed the replicas.
     for name in ["read_quorum", "write_quorum"] {
       set(Self.options + name, to: .integer(count / 2 + 1), from: factor)
     }
-    try self.count("num_tokens", default: "16", to: Self.options + "virtual_nodes")
+    try self.count(
+      "num_tokens", default: "16", atMost: Self.mostTokens, to: Self.options + "virtual_nodes")
     // The scenario's own word too, since both keys have the same name.
     try choice(
       "read_repair", default: "BLOCKING",
@@ -136,12 +147,25 @@ extension Translation {
         throw level.failure("cannot be ANY for reads", hint: "use write_consistency=ANY")
       }
       remark(on: level, saying: "ANY runs as ONE: in the model a hint alone acknowledges no write")
+      omit("writes at ANY of which there is only a hint", from: .lost, .stale)
+    } else if word.hasPrefix("LOCAL_") {
+      let cause: String =
+        isRead ? "reads in another data centre" : "writes that only a failed data centre had"
+      omit("\(cause), at \(word)", from: isRead ? .stale : .lost)
     }
     let levels: [(count: Int, name: String)] = [(1, "one"), (quorum, "quorum"), (factor, "all")]
-    guard let name = levels.first(where: { $0.count == count })?.name else {
+    guard count <= factor else {
       throw level.failure(
-        "waits for \(count) of \(factor) replicas",
-        hint: count > factor ? "raise replication_factor" : "the model has ONE, QUORUM and ALL")
+        "waits for \(count) of \(factor) replicas", hint: "raise replication_factor")
+    }
+    // A weaker level hides no anomaly.
+    let (waits, name): (Int, String) =
+      levels.first { $0.count == count } ?? levels.last { $0.count < count } ?? levels[0]
+    // One setting may decide both levels, and needs one warning.
+    if waits != count,
+      !entries.contains(where: { $0.value?.name == level.name && $0.remark != nil })
+    {
+      remark(on: level, saying: "runs as \(name.uppercased()): the model has ONE, QUORUM and ALL")
     }
     set(
       isRead ? "clients.read_levels" : "clients.write_levels",

@@ -18,11 +18,13 @@ extension RealProduct {
     try settings.debeziumOffsets(below: connector)
     try settings.debeziumRecovery(below: connector)
     try settings.duration("poll.interval.ms", default: "500", to: connector + "poll_interval")
-    try settings.duration("snapshot.delay.ms", default: "0", to: connector + "start_delay")
+    try settings.duration(
+      "snapshot.delay.ms", default: "0", atLeast: .zero, to: connector + "start_delay")
     try settings.debeziumSize("max.batch.size", default: "2048", to: connector + "max_batch_size")
     try settings.debeziumSize(
       "incremental.snapshot.chunk.size", default: "1024", to: connector + "chunk_size")
     try settings.debeziumTopic()
+    settings.debeziumOmissions()
   }
 }
 
@@ -63,6 +65,9 @@ extension Translation {
       remark(
         on: mode,
         saying: "where the slot is gone Debezium stops, and the model takes a new snapshot")
+    case "always", "configuration_based", "custom":
+      remark(on: mode, saying: "runs as when_needed")
+      omit("the snapshots of snapshot.mode=\(mode.text)", from: .lost, .duplicated)
     default:
       throw mode.failure(
         "cannot be \"\(mode.text)\" here", hint: "the model has initial, no_data and when_needed")
@@ -87,14 +92,29 @@ extension Translation {
   ///
   /// Where one is unset or -1, the brokers' default stays.
   fileprivate mutating func debeziumTopic() throws(ScenarioError) {
-    let options: KeyValuePairs<String, String> = [
-      "replication.factor": "replication_factor", "partitions": "partitions",
-    ]
-    for (name, option) in options {
-      guard let value = read("topic.creation.default." + name), try value.integer() != -1 else {
-        continue
-      }
-      set("system.options.log." + option, to: .integer(try value.integer()), from: value)
+    let log: String = "system.options.log."
+    if let factor = read("topic.creation.default.replication.factor"), try factor.integer() != -1 {
+      try kafkaReplicas(factor, below: log)
+    }
+    if let count = read("topic.creation.default.partitions"), try count.integer() != -1 {
+      try set(log + "partitions", toCount: count, atMost: Self.mostPartitions.topic)
+    }
+  }
+
+  /// The model's producer is idempotent and waits for all replicas; that of Kafka Connect need do neither.
+  fileprivate mutating func debeziumOmissions() {
+    let idempotence: ProductValue? =
+      peek("producer.override.enable.idempotence") ?? peek("producer.enable.idempotence")
+    if (try? idempotence?.flag()) != true {
+      omit("retries of Kafka Connect's producer, which is not idempotent", from: .duplicated)
+    }
+    if let acks = peek("producer.override.acks") ?? peek("producer.acks"),
+      ["0", "1"].contains(acks.text)
+    {
+      omit("records that only a leader had, under \(acks.name)=\(acks.text)", from: .lost)
+    }
+    if peek("errors.tolerance")?.text.lowercased() == "all" {
+      omit("records that errors.tolerance=all skips", from: .lost)
     }
   }
 }

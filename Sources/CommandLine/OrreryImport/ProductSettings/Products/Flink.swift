@@ -15,6 +15,7 @@ extension RealProduct {
     try settings.flinkRestarts()
     try settings.flinkSlots()
     try settings.flinkWatermarks()
+    settings.flinkOmissions(isExactlyOnce: isExactlyOnce)
     settings.assume("system.options.log.polling", is: .text("long"))
     settings.assume("system.roles.reader", is: .integer(1))
   }
@@ -25,6 +26,20 @@ extension Translation {
   private static let log: String = "system.options.log."
   /// The highest parallelism of an operator, and the most slots of a worker, that the simulated Flink accepts.
   private static let mostSubtasks: Int64 = 16
+
+  /// How many heartbeats the simulated Flink needs within their timeout, because some get lost.
+  private static let flinkHeartbeatsPerTimeout: Int64 = 3
+
+  fileprivate mutating func flinkOmissions(isExactlyOnce: Bool) {
+    if peek("high-availability.type", "high-availability")?.text.uppercased() ?? "NONE" == "NONE" {
+      omit(
+        "a JobManager that fails without high-availability.type, and forgets its checkpoints",
+        from: .lost, .duplicated)
+    }
+    guard isExactlyOnce else { return }
+    omit(Self.kafkaLateEndOfTransaction, from: .lost)
+    omit("consumers of the output without isolation.level=read_committed", from: .duplicated)
+  }
 
   /// Converts Flink's `sink.delivery-guarantee` into the kind of simulated sink, and returns whether it is
   /// exactly-once, and so writes in transactions.
@@ -109,11 +124,15 @@ extension Translation {
       )
     }
     remark(on: mode, saying: "the model always aligns barriers, so no result counts an event twice")
+    omit("events that a restore counts twice under AT_LEAST_ONCE checkpoints", from: .duplicated)
   }
 
   fileprivate mutating func flinkRestarts() throws(ScenarioError) {
     try duration("heartbeat.interval", default: "10 s", to: Self.runtime + "heartbeat_interval")
     try duration("heartbeat.timeout", default: "50 s", to: Self.runtime + "heartbeat_timeout")
+    shorten(
+      Self.runtime + "heartbeat_interval", toFit: Self.flinkHeartbeatsPerTimeout,
+      timesInto: Self.runtime + "heartbeat_timeout")
     let strategy: ProductValue = read(
       "restart-strategy.type", "restart-strategy", default: "exponential-delay")
     let delays: [ProductValue] = [

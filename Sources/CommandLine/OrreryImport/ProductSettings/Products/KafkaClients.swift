@@ -9,8 +9,6 @@ extension RealProduct {
     syntax: .properties
   ) { (settings) throws(ScenarioError) in
     try settings.kafkaAcknowledgement()
-    try settings.count(
-      "max.in.flight.requests.per.connection", default: "5", to: "clients.in_flight")
     try settings.duration("request.timeout.ms", default: "30000", to: "clients.timeout")
     try settings.duration("delivery.timeout.ms", default: "120000", to: "clients.delivery")
     try settings.duration("retry.backoff.ms", default: "100", to: "system.options.retry_backoff")
@@ -18,6 +16,7 @@ extension RealProduct {
       "metadata.max.age.ms", default: "300000", to: "system.options.metadata_max_age")
     if let id = settings.read("transactional.id") {
       settings.set("clients.transactions", to: .text("on"), from: id)
+      settings.omit(Translation.kafkaLateEndOfTransaction, from: .lost)
     }
     try settings.duration(
       "transaction.timeout.ms", default: "60000", to: "system.options.transaction_timeout")
@@ -43,11 +42,21 @@ extension RealProduct {
 }
 
 extension Translation {
+  /// The model gives every transaction a new producer epoch, which Kafka does only under these conditions.
+  static let kafkaLateEndOfTransaction: String =
+    "a delayed EndTxn that tears a transaction (KAFKA-17754), unless brokers and clients are 4.0 or "
+    + "later, with transaction.version=2"
+  /// The most requests in flight of an idempotent producer in Kafka, and of any producer in the model.
+  private static let mostInFlight: (idempotent: Int64, modelled: Int64) = (5, 100)
+  private static let mostPollRecords: Int64 = 1_000
+  /// How many heartbeats the model's consumers need within a session, because some get lost.
+  private static let consumerHeartbeatsPerSession: Int64 = 3
+
   /// Converts a Kafka producer's `acks` and `enable.idempotence` into the simulator options `clients.acks` and
   /// `clients.idempotence`.
   ///
-  /// As in Kafka, `acks` other than `all` switch the default idempotence off, and are an error if idempotence was asked
-  /// for.
+  /// As in Kafka, `acks` other than `all` and more than five requests in flight switch the default idempotence off, and
+  /// are an error if idempotence was asked for.
   fileprivate mutating func kafkaAcknowledgement() throws(ScenarioError) {
     let acks: ProductValue = read("acks", default: "all")
     // The scenario's own words too, since both keys have the same name.
@@ -61,9 +70,14 @@ extension Translation {
       throw idempotence.failure(
         "needs acks=all, and acks is \(acks.text)", hint: "Kafka's producer refuses this too")
     }
-    set(
-      "clients.idempotence", to: .text(isWanted && level == "all" ? "on" : "off"), from: idempotence
-    )
+    let inFlight: ProductValue = read("max.in.flight.requests.per.connection", default: "5")
+    try set("clients.in_flight", toCount: inFlight, atMost: Self.mostInFlight.modelled)
+    var isOn: Bool = isWanted && level == "all"
+    if isOn, idempotence.isDefault, try inFlight.integer() > Self.mostInFlight.idempotent {
+      remark(on: inFlight, saying: "switches idempotence off, as in Kafka 3; 4.0 refuses it")
+      isOn = false
+    }
+    set("clients.idempotence", to: .text(isOn ? "on" : "off"), from: idempotence)
   }
 
   fileprivate mutating func kafkaOffsets(below group: String) throws(ScenarioError) {
@@ -77,16 +91,29 @@ extension Translation {
       set(group + "commit", to: .text("after-processing"), from: automatic)
     }
     try duration("auto.commit.interval.ms", default: "5000", to: group + "auto_commit_interval")
-    try choice(
-      "auto.offset.reset", default: "latest",
-      meaning: ["latest": "latest", "earliest": "earliest", "none": "none"], to: group + "reset")
-    try count("max.poll.records", default: "500", to: group + "poll_records")
+    var reset: ProductValue = read("auto.offset.reset", default: "latest")
+    if reset.text.hasPrefix("by_duration:") {
+      remark(on: reset, saying: "runs as earliest")
+      omit("records that are older than the duration in auto.offset.reset", from: .lost)
+      reset = reset.renamed(reset.name, meaning: "earliest")
+    }
+    // After the Java consumer's words come those of librdkafka.
+    let start: String = try reset.choice([
+      "latest": "latest", "earliest": "earliest", "none": "none", "largest": "latest",
+      "end": "latest", "smallest": "earliest", "beginning": "earliest", "error": "none",
+    ])
+    set(group + "reset", to: .text(start), from: reset)
+    try count(
+      "max.poll.records", default: "500", atMost: Self.mostPollRecords, to: group + "poll_records")
   }
 
   fileprivate mutating func kafkaMembership(below group: String) throws(ScenarioError) {
     try duration("session.timeout.ms", default: "45000", to: group + "session")
     try duration("heartbeat.interval.ms", default: "3000", to: group + "heartbeat")
     try duration("max.poll.interval.ms", default: "300000", to: group + "poll_interval")
+    shorten(group + "session", toFit: 1, timesInto: group + "poll_interval")
+    shorten(
+      group + "heartbeat", toFit: Self.consumerHeartbeatsPerSession, timesInto: group + "session")
     if let id = read("group.instance.id") {
       set(group + "membership", to: .text("static"), from: id)
     }

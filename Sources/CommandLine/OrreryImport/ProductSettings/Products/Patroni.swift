@@ -12,6 +12,11 @@ extension RealProduct {
   ) { (settings) throws(ScenarioError) in
     let lease: Nanoseconds = try settings.patroniLease()
     let isSynchronous: Bool = try settings.patroniSynchronousMode()
+    if settings.peek("watchdog.mode")?.text != "required" {
+      settings.omit(
+        "a primary that outlives its lease because Patroni hangs, without watchdog.mode=required",
+        from: .lost, .stale)
+    }
     try settings.postgresParameters(
       PostgresContext(isInPatroni: true, lease: lease, managesStandbys: isSynchronous))
   }
@@ -85,6 +90,7 @@ extension Translation {
     if blocks, copies > 1 {
       remark(
         on: count, saying: "the model blocks below this number of standbys, Patroni only below one")
+      omit("commits on fewer standbys than synchronous_node_count", from: .lost)
     }
     return true
   }

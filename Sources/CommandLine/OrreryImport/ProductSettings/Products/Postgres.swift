@@ -40,6 +40,9 @@ extension Translation {
   /// lost.
   private static let heartbeatsPerTimeout: Int64 = 6
 
+  private static let mostStandbys: Int64 = 15
+  private static let shortestSilence: Nanoseconds = .milliseconds(10)
+
   /// The prefix of the simulated database's options in Orrery's scenario file, such as `system.options.`, to which an
   /// option's name is appended.
   var database: String { hasConnector ? "system.options.database." : "system.options." }
@@ -54,6 +57,10 @@ extension Translation {
   mutating func postgresParameters(_ context: PostgresContext) throws(ScenarioError) {
     let isAsynchronous: Bool = try postgresCommit(context)
     try postgresTimeout(context)
+    if !context.isInPatroni, !isAsynchronous {
+      omit(
+        "a commit that was read, or whose wait was cancelled, before a standby had it", from: .lost)
+    }
     if let fsync = parameter("fsync", default: "on", context), try !fsync.flag() {
       throw fsync.failure(
         "cannot be off here: the model's servers always sync their log",
@@ -94,9 +101,11 @@ extension Translation {
       if word == "off" {
         remark(
           on: commit, saying: "modelled as local; PostgreSQL also loses commits in a mere crash")
+        omit("commits that a crash takes under synchronous_commit=off", from: .lost)
       } else if word == "remote_write" {
         remark(
           on: commit, saying: "modelled as on; PostgreSQL loses commits if the standby fails too")
+        omit("commits that a standby had not synced under remote_write", from: .lost)
       }
     }
     guard let names = parameter("synchronous_standby_names", default: "", context) else {
@@ -110,7 +119,7 @@ extension Translation {
     let policy: String = count == 0 ? "async" : "semi-sync"
     let applied: String = databaseOption("acknowledge") ?? policy
     set(database + "acknowledge", to: .text(policy), from: names)
-    if count > 0 { set(database + "copies", to: .integer(count), from: names) }
+    if count > 0 { postgresCopies(count, from: names) }
     if hasPriorities {
       remark(
         on: names, saying: "modelled as ANY \(count) (*): standbys have no names and no priorities")
@@ -118,11 +127,22 @@ extension Translation {
     return wait == "local" || applied == "async"
   }
 
+  private mutating func postgresCopies(_ count: Int64, from names: ProductValue) {
+    let copies: Int64 = min(count, Self.mostStandbys)
+    set(database + "copies", to: .integer(copies), from: names)
+    if copies < count { remark(on: names, saying: "the model's limit is \(copies) standbys") }
+    require(copies + 1, of: "server", for: names)
+  }
+
   /// Converts PostgreSQL's `wal_sender_timeout`, or Patroni's `ttl` if that is shorter, into the silence after which a
   /// simulated standby counts as lost.
   private mutating func postgresTimeout(_ context: PostgresContext) throws(ScenarioError) {
     guard let value = parameter("wal_sender_timeout", default: "60s", context) else { return }
-    let timeout: Nanoseconds = try value.duration(unit: .milliseconds(1))
+    var timeout: Nanoseconds = try value.duration(unit: .milliseconds(1))
+    if timeout > .zero, timeout < Self.shortestSilence {
+      timeout = Self.shortestSilence
+      remark(on: value, saying: "the model's minimum is \(DurationText.format(timeout))")
+    }
     let silence: Nanoseconds =
       [timeout > .zero ? timeout : nil, context.lease].compactMap(\.self).min() ?? .seconds(60)
     set(database + "heartbeat", to: .duration(silence / Self.heartbeatsPerTimeout), from: value)

@@ -13,6 +13,7 @@ extension RealProduct {
     try settings.rabbitFailureDetection(of: queue)
     try settings.rabbitDeadLetters(of: queue)
     try settings.rabbitConsumers()
+    settings.rabbitOmissions(of: queue)
   }
 
   /// Converts what an application chooses in its AMQP 0-9-1 library, such as publisher confirms and prefetch, into
@@ -32,6 +33,7 @@ extension RealProduct {
         on: automatic,
         saying:
           "a consumer that fails loses one message here; in RabbitMQ, all that were sent to it")
+      settings.omit("messages on their way to a consumer that fails under auto-ack", from: .lost)
     }
     // Zero is no limit, and automatic acknowledgement ignores the limit.
     let prefetch: ProductValue = settings.read("prefetch-count", default: "0")
@@ -56,6 +58,40 @@ extension Translation {
   private static let classicStartTime: Nanoseconds = .seconds(4)
 
   private static let options: String = "system.options."
+  /// The most brokers that hold a queue in the model, and the range of its delivery limit.
+  private static let mostMembers: Int64 = 9
+  private static let deliveryLimits: ClosedRange<Int64> = 1...1_000_000
+
+  fileprivate mutating func rabbitOmissions(of queue: RabbitQueue) {
+    if queue.replication == "quorum" {
+      omit("redeliveries in the order in which messages were returned", from: .reordered)
+    } else {
+      omit("messages that are not persistent, and queues that are not durable", from: .lost)
+    }
+    if queue.replication == "mirrored" {
+      omit("the promotion of a mirror that is not synchronised", from: .lost)
+    }
+    if queue.brokers > 1 {
+      omit("redeliveries to consumers whose broker has failed", from: .duplicated)
+    }
+    for name in ["message-ttl", "expires", "max-length", "max-length-bytes"] {
+      guard let limit = peek(argumentOrPolicy: name) else { continue }
+      omit("messages that \(limit.name) drops", from: .lost)
+    }
+  }
+
+  private func peek(argumentOrPolicy name: String) -> ProductValue? {
+    peek("x-" + name, "arguments.x-" + name, name, "definition." + name)
+  }
+
+  /// The number of a queue's members or mirrors, within the model's limit.
+  private mutating func members(in value: ProductValue) throws(ScenarioError) -> Int64 {
+    let count: Int64 = try value.integer()
+    if count > Self.mostMembers {
+      remark(on: value, saying: "the model's limit is \(Self.mostMembers)")
+    }
+    return min(count, Self.mostMembers)
+  }
 
   private mutating func argument(_ name: String) -> ProductValue? {
     read("x-" + name, "arguments.x-" + name)
@@ -76,15 +112,15 @@ extension Translation {
     }
     let queue: RabbitQueue
     if try type.choice(["classic": false, "quorum": true]) {
-      let members: ProductValue = size ?? usual
       queue = RabbitQueue(
-        replication: "quorum", brokers: try members.integer(),
+        replication: "quorum", brokers: try members(in: size ?? usual),
         source: size ?? (usual.isDefault ? type : usual))
       ignore(mode, mirrors, because: "a quorum queue has no mirrors")
     } else if let mode {
-      let isCounted: Bool = try mode.choice(["all": false, "exactly": true])
+      let isCounted: Bool = try mode.choice(["all": false, "nodes": false, "exactly": true])
       if isCounted, mirrors == nil { throw mode.failure("needs ha-params, the number of copies") }
-      let count: Int64 = isCounted ? try mirrors?.integer() ?? 3 : 3
+      let count: Int64 = if isCounted, let mirrors { try members(in: mirrors) } else { 3 }
+      if mode.text == "nodes" { remark(on: mode, saying: "runs as all") }
       queue = RabbitQueue(replication: "mirrored", brokers: count, source: mode)
       remark(
         on: mode,
@@ -121,7 +157,12 @@ extension Translation {
     }
     let policy: String = try handling.choice([
       "ignore": "ignore", "pause_minority": "pause-minority", "autoheal": "autoheal",
+      "pause_if_all_down": "pause-minority",
     ])
+    if handling.text == "pause_if_all_down" {
+      remark(on: handling, saying: "runs as pause_minority")
+      omit("both sides of a partition going on under pause_if_all_down", from: .lost, .duplicated)
+    }
     set(Self.options + "partition_policy", to: .text(policy), from: handling)
   }
 
@@ -138,6 +179,9 @@ extension Translation {
       remark(
         on: exchange,
         saying: "dead-lettering is at-least-once here; RabbitMQ's default can lose messages")
+      if peek(argumentOrPolicy: "dead-letter-strategy")?.text != "at-least-once" {
+        omit("dead letters without dead-letter-strategy=at-least-once", from: .lost)
+      }
     }
     let declared: ProductValue? = argument("delivery-limit")
     let defaultText: ProductValue = read(
@@ -153,7 +197,15 @@ extension Translation {
     guard let limit = limits.filter({ $0.count >= 0 }).min(by: { $0.count < $1.count }) else {
       return
     }
-    set(Self.options + "delivery_limit", to: .integer(limit.count), from: limit.value)
+    let range: ClosedRange<Int64> = Self.deliveryLimits
+    let count: Int64 = min(max(limit.count, range.lowerBound), range.upperBound)
+    set(Self.options + "delivery_limit", to: .integer(count), from: limit.value)
+    if count != limit.count {
+      remark(on: limit.value, saying: "runs as \(count), the model's limit")
+    }
+    if count > limit.count, exchange == nil {
+      omit("messages that are dropped when they are first returned", from: .lost)
+    }
     if exchange == nil {
       set(Self.options + "dead_letters", to: .text("discard"), from: limit.value)
     }
@@ -169,10 +221,13 @@ extension Translation {
       timeouts.append((value, try value.duration(unit: .milliseconds(1))))
     }
     if let timeout = timeouts.min(by: { $0.span < $1.span }) {
-      set(Self.options + "visibility_timeout", to: .duration(timeout.span), from: timeout.value)
+      set(Self.options + "visibility_timeout", toTimer: timeout.span, from: timeout.value)
     }
-    try duration(
-      "heartbeat", default: "60", unit: .seconds(1), to: Self.options + "connection_timeout")
+    let heartbeat: ProductValue = read("heartbeat", default: "60")
+    let silence: Nanoseconds = try heartbeat.duration(unit: .seconds(1))
+    // Zero is no timeout. Otherwise it must outlast two heartbeats, which the model's clients send at their timeout.
+    let least: Nanoseconds = silence > .zero ? (span(at: "clients.timeout") ?? .zero) * 2 : .zero
+    set(Self.options + "connection_timeout", toTimer: silence, atLeast: least, from: heartbeat)
     let single: ProductValue = read(
       "x-single-active-consumer", "arguments.x-single-active-consumer", default: "false")
     set(Self.options + "single_active_consumer", to: .flag(try single.flag()), from: single)
