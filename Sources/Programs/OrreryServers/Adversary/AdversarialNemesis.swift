@@ -217,7 +217,10 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
     case .strike:
       return place(Strike(among: ranking(assignment[.all]), by: dice), at: now, in: plan)
     case .killStuck:
-      let stuck: [NodeID] = assignment[.all].filter { isStuck(cluster[$0], at: now) }
+      // A broker that waits for its old session to expire looks stuck after every restart.
+      let stuck: [NodeID] = assignment[.all].filter {
+        isStuck(cluster[$0], at: now) && price.accepts([$0], by: dice)
+      }
       placement.entries = entries(of: .kill, at: stuck, lasting: .brief, now: now, in: plan)
     case .wait(let cue, let target, let limit):
       let next: CueWait = CueWait(
