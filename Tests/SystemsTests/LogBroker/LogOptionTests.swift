@@ -57,6 +57,32 @@ struct LogOptionTests {
     #expect(error?.render().contains(hint) == true)
   }
 
+  /// The leader is cut off while it takes the last records, so no later record reuses their offsets.
+  @Test(arguments: [("leader", true), ("all", false)])
+  func `a lost tail counts as a loss`(acks: String, isLost: Bool) throws {
+    let text = """
+      {
+        orrery: 1, name: "test", summary: "A test.",
+        system: {
+          protocol: "log-broker", roles: { broker: 3, controller: 1 }, options: { partitions: 1 },
+        },
+        clients: {
+          workload: "log", count: 2, consumers: 1, acks: "\(acks)", operations: 60,
+          think: ["10ms", "10ms"],
+        },
+        faults: {
+          script: [
+            { at: "800ms", for: "1s", do: "partition", group: ["n1"], others: ["n2", "n3", "n4"] },
+          ],
+        },
+        phases: { chaos: "2s", quiet: "3s" }, check: { data_loss: "fail" },
+      }
+      """
+    let scenario = try Scenario(SourceText(text, file: "test.json5"))
+    let run = try System.logBroker.experiment(for: scenario).run(seed: 1)
+    #expect((run.outcome.finding != nil) == isLost)
+  }
+
   @Test func `a run with Kafka's defaults names what it does not promise`() throws {
     let run = try System.logBroker.experiment(for: scenario(#"preset: "kafka""#)).run(seed: 1)
     #expect(run.outcome.finding == nil)

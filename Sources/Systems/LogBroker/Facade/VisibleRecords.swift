@@ -127,7 +127,8 @@ package struct ElectionLosses: Sendable {
       .truncated(let id, _), .leads(let id, _, _), .counts(let id, _, _):
       if partitions[id, default: Partition()].observe(deed, by: node) { cause = allowing }
     case .decided, .recovered, .replayed, .changed, .compacted, .rewritten, .adopted, .removed,
-      .retained, .acknowledged, .shown, .read, .viewed, .timedOut, .produce, .consumer:
+      .retained, .acknowledged, .acknowledgedByLeader, .shown, .read, .viewed, .timedOut, .produce,
+      .consumer:
       return
     }
   }

@@ -49,7 +49,7 @@ enum LogJudges {
     let showsLosses = brokers.cleaning.keepsAll && workload.acknowledgement != .none
     let repeats = workload.repeatingSetting ?? brokers.electionWaiver
     return [
-      // Consumers make no final polls here; the rules see the brokers' logs, and so their ends.
+      // Consumers make no final polls here, so the rules look for a lost tail in the brokers' logs.
       HistoryJudge(intactLog, by: "log?unseen=allowed", isPromised: waiver == nil) { history in
         if isUnacknowledged {
           return history.translated { operation, _ in operation.withoutAcknowledgement }

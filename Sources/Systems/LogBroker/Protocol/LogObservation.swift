@@ -35,6 +35,8 @@ enum LogObservation: Sendable {
   case counts(PartitionID, upTo: Offset, in: LeaderEpoch)
   /// A leader has told a producer that every replica in sync has a batch.
   case acknowledged(PartitionID, until: Offset, in: LeaderEpoch)
+  /// A producer has learnt that a leader, and perhaps no other replica, has its record at an offset.
+  case acknowledgedByLeader(PartitionID, Record, at: Offset)
   /// A broker has shown a consumer the records before an offset.
   case shown(PartitionID, until: Offset, Isolation)
   /// A consumer has moved over some offsets, and passes these records on.

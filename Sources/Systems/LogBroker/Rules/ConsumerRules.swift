@@ -118,7 +118,8 @@ struct ConsumerRules: Invariants, RuleKeeper {
       try input.judge(gapFrom: first, until: end, in: partition)
     case .consumer(.tookEffect(let request, let position)): try judge(request, until: position)
     case .consumer(.skips), .consumer(.exceedsPollInterval): break  // for the audits above
-    case .recovered, .leads, .acknowledged, .shown, .viewed, .produce, .replayed,
+    case .recovered, .leads, .acknowledged, .acknowledgedByLeader, .shown, .viewed, .produce,
+      .replayed,
       .changed, .compacted, .rewritten, .adopted, .read, .timedOut:
       break  // for the rules of brokers
     }

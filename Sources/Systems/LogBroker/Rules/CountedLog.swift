@@ -40,7 +40,8 @@ extension SortedMap<PartitionID, CountedLog> {
     case .opened(let partition, let epochs, _, _), .restarted(let partition, let epochs, _):
       self[partition]?.epochs[node] = epochs
     case .removed(let partition): self[partition]?.epochs[node] = nil
-    case .recovered, .counts, .decided, .consumer, .leads, .acknowledged, .shown, .retained,
+    case .recovered, .counts, .decided, .consumer, .leads, .acknowledged, .acknowledgedByLeader,
+      .shown, .retained,
       .viewed, .produce, .replayed, .changed, .compacted, .rewritten, .adopted, .read, .timedOut:
       break
     }

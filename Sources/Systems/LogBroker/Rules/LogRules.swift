@@ -14,8 +14,10 @@ struct LogRules: Invariants, RuleKeeper {
   var outcomes = SortedMap<ProducerID, SortedMap<ProducerEpoch, TransactionOutcome>>()
   /// Whether a disk was lost, with which everything may be.
   private var hasLostDisk = false
-  /// The first committed records that an admitted election has lost.
+  /// The first records that an admitted election has lost, or else a tail that only a leader had.
   private(set) var loss: (detail: Sentence, setting: String)?
+  /// The record at the highest offset that a producer was promised under `acks: "leader"`.
+  private var lastPromised: SortedMap<PartitionID, (record: Record, offset: Offset)> = SortedMap()
   /// The brokers that have restarted without committed records, and whether a wipe took those.
   private(set) var shrunk: SortedMap<NodeID, Bool> = SortedMap()
   var sendOrder: SendOrderAudit = SendOrderAudit()
@@ -73,6 +75,10 @@ struct LogRules: Invariants, RuleKeeper {
       try judge(watermark: end, of: partition, by: node)
     case .acknowledged(let partition, let end, let epoch):
       try judge(acknowledged: end, of: partition, by: node, in: epoch)
+    case .acknowledgedByLeader(let partition, let record, let offset):
+      if offset >= lastPromised[partition]?.offset ?? .zero {
+        lastPromised[partition] = (record, offset)
+      }
     case .shown(let partition, let end, let isolation):
       try judge(shown: end, of: partition, by: node, isolation: isolation)
     case .removed(let partition): partitions[partition, default: .init()].copies[node] = nil
@@ -166,7 +172,23 @@ struct LogRules: Invariants, RuleKeeper {
     for (partition, ghost) in partitions { committedAtHeal[partition] = ghost.committed }
   }
 
+  /// Notes a promised record beyond the end of every log, which no later record shows to be lost.
+  private mutating func noteLostTail() {
+    for (partition, promised) in lastPromised where loss == nil {
+      let copies = partitions[existing: partition].copies.filter { !dead.contains($0.key) }
+      guard !copies.isEmpty, copies.allSatisfy({ $0.value.end <= promised.offset }) else {
+        continue
+      }
+      let detail: Sentence = """
+        \([promised.record].inWords) was acknowledged at offset \(promised.offset) of \(partition), \
+        and every replica's log ends before it
+        """
+      loss = (detail, "acks: \"leader\"")
+    }
+  }
+
   mutating func observeEnd() throws(InvariantViolation) {
+    noteLostTail()
     for (partition, ghost) in partitions {
       let state = cluster.partitions[partition] ?? PartitionState(replicas: [])
       // A reassignment to a dead broker waits for an operator.
