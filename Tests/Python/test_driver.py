@@ -128,3 +128,19 @@ def test_damaged_filler_is_reported(tmp_path):
         serve(perform)
         """, "cut", "changed", "zeros", "empty")
     assert ([reply["type"] for reply in replies[1:]], errors) == (["corrupt"] * 4, "")
+
+
+@pytest.mark.parametrize("stored, reply", [
+    ("text", {"type": "read_ok", "value": 10001}),
+    ("text.encode()", {"type": "read_ok", "value": 10001}),
+    ("text.replace('10001', '10002')", {"type": "corrupt"}),
+    ("text[:-1]", {"type": "corrupt"}),
+    ("text[1:]", {"type": "corrupt"}),
+])
+def test_a_labelled_value_is_checked_when_it_is_read_back(tmp_path: Path, stored: str, reply: Any) -> None:
+    replies, _ = exchange(tmp_path, f"""
+        text = labelled({{"value": 10001, "padding": 20}})
+        serve(lambda request: {{"value": unlabelled({stored})}})
+        """, "read")
+    replies[1].pop("text", None)
+    assert replies[1] == reply

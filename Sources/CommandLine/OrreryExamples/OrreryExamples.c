@@ -38,6 +38,7 @@ static const orrery_example all[] = {
 #embed "../../../python/orrery_sim/driver.py" suffix(,)
   0}},
 #include "ApplicationExamples.h"
+#include "KafkaExamples.h"
 #include "ServerExamples.h"
 #include "SharingExamples.h"
   {"settings/cassandra.json5", (const unsigned char[]){

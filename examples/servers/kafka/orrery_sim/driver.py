@@ -1,0 +1,1 @@
+../../../../python/orrery_sim/driver.py
