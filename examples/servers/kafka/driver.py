@@ -31,8 +31,9 @@ CONSUMER = {
 
 def new_producer() -> Any:
     # Idempotence needs acks=all, and without it a retry may store a record twice.
-    retries = {"enable.idempotence": True} if ACKS == "all" else {"retries": 0}
-    return Producer({**PRODUCER, **retries, "acks": ACKS})
+    if ACKS == "all":
+        return Producer({**PRODUCER, "enable.idempotence": True})
+    return Producer({**PRODUCER, "acks": ACKS, "retries": 0})
 
 
 def all_partitions(offset: int = OFFSET_BEGINNING) -> list[Any]:
@@ -44,7 +45,9 @@ def produce(request: Body, producer: Any) -> Body:
     producer.produce(TOPIC, labelled(request), partition=request["partition"],
                      on_delivery=lambda error, message: reports.append((error, message)))
     producer.flush(DEADLINE + REQUEST_TIMEOUT)
-    error, message = reports[0] if reports else ("no delivery report", None)
+    if not reports:
+        raise Failure(TIMEOUT, "no delivery report")
+    error, message = reports[0]
     if error or message.offset() is None or message.offset() < 0:
         raise Failure(CRASH, str(error or "the broker has not told the offset"))
     return {"offset": message.offset()}
