@@ -29,8 +29,11 @@ extension ServicesImport {
     let others: [ComposeService] = all.filter {
       !isZooKeeper($0) && !replaced.map(\.name).contains($0.name)
     }
-    return all.filter { isZooKeeper($0) && mentions(replaced, $0) && !mentions(others, $0) }
-      .map(\.name)
+    let awaited: [String] = replaced.flatMap(\.dependencies).map(\.name)
+    return all.filter {
+      isZooKeeper($0) && (awaited.contains($0.name) || mentions(replaced, $0))
+        && !mentions(others, $0)
+    }.map(\.name)
   }
 
   /// The keys of the role in which the installed Kafka replaces a broker's image.
@@ -156,7 +159,7 @@ extension ComposeService {
 
   /// Whether it uses an image of Kafka for something other than a server, as for a script that creates topics.
   var usesKafkaTools: Bool {
-    let command: String = ["entrypoint", "command"].compactMap { resolved[[$0]] }
+    let command: String = ["entrypoint", "command"].compactMap { written[[$0]] }
       .flatMap { $0.scalar.map { [$0] } ?? $0.scalars }.joined(separator: " ")
     let hasListeners: Bool = settingWords.contains {
       $0.hasPrefix("KAFKA_") && $0.hasSuffix("_LISTENERS")
@@ -167,9 +170,8 @@ extension ComposeService {
 
   /// The names and host names in its variables and its command.
   fileprivate var settingWords: [Substring] {
-    ["environment", "entrypoint", "command"].compactMap { resolved[[$0]] }.flatMap {
-      JSON5Writer.line($0).split { !$0.isLetter && !$0.isNumber && !"-_.".contains($0) }
-    }
+    [resolved[["environment"]], written[["entrypoint"]], written[["command"]]].compactMap(\.self)
+      .flatMap { JSON5Writer.line($0).matches(of: /[A-Za-z0-9][A-Za-z0-9_.-]*/).map(\.output) }
   }
 
   /// The file of this machine that the service mounts at a path; nil if there is none.
