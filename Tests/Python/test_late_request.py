@@ -16,7 +16,8 @@ def scenario(lab, server, client, script, chaos="test", **keys):
 
 
 def run(lab, client, *script, seeds="1..6", code=0, **keys):
-    lab.write("store.py", STORE)
+    # A power loss must have something to lose.
+    lab.write("store.py", 'open("unsynced", "w").write("x")\n' + STORE)
     scenario(lab, {"command": [*PYTHON, "store.py"], "ready": {"port": 7000}}, ASK + client, script, **keys)
     return lab.orrery(f"fuzz s.json5 --allow-scenario --seeds {seeds} --jobs 1 --no-story", code, **PATH)
 

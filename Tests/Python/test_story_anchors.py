@@ -66,7 +66,7 @@ def test_operations_of_unknown_times_are_not_placed(lab):
 # A store whose log is binary and not synced, beside a synced text file whose numbers are those of the values.
 LOGGING = durable(
     "", 'items.append(value), open("segment", "ab").write(b"\\xff\\1" + value + b"\\xfe"), '
-        'put("%s", b"0\\n1\\nevents 0 " + value.partition(b"_")[0] + b"\\n")')
+        'put("NAME", b"0\\n1\\nevents 0 " + value.partition(b"_")[0] + b"\\n")')
 DRIVER = ASK + """from driver import CRASH, errors_as, padding, serve, unpadded
 def perform(request):
     with errors_as(CRASH, OSError):
@@ -80,7 +80,7 @@ serve(perform)
 
 @pytest.mark.parametrize("name, size", [("positions", 40), ("replication-offset-checkpoint", 0)])
 def test_an_offset_is_not_taken_for_the_lost_value(lab, name, size):
-    write(lab, LOGGING % name, DRIVER, [fault("crash", "store")], chaos="3s", workload="set", rate=4,
+    write(lab, LOGGING.replace("NAME", name), DRIVER, [fault("crash", "store")], chaos="3s", workload="set", rate=4,
           **({"value_bytes": [size, size]} if size else {}))
     steps = " ".join(step["text"] for step in story(lab)["happened"])
     assert not any(f"value {number} to {name}" in steps for number in range(20)), steps

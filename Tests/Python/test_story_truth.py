@@ -444,7 +444,8 @@ assert ask("LRANGE", "set") == '1'"""
 failed_test("a request arrives after its retry", RETRIED, fault("late-request", "store", request="RPUSH"))
 failed_test("a retry follows its request", RETRIED, lost_reply("RPUSH"))
 failed_test("a read arrives after its retry", 'connect(), time.sleep(2.5)\nwas_hit = fails(ask, "GET", "mode")\n'
-            'connect(), ask("GET", "mode"), time.sleep(1.5)\nassert not was_hit', fault("late-request", "store"))
+            'connect(), ask("GET", "mode"), time.sleep(1.5)\nassert not was_hit',
+            fault("late-request", "store", request="GET"))
 for name, length in ("a partition lasts until a crash", "3s"), ("a partition ends before a crash", "200ms"):
     worker = ASK + 'connect()\nif os.path.exists("was cut"): exit(1)\n' \
         'while not time.sleep(0.1): fails(connect) and open("was cut", "w")\n'
