@@ -466,6 +466,47 @@ def test_it(link):
            command=["/usr/bin/python3", "-m", "pytest", "-p", "no:cacheprovider", "client.py"])
 
 
+# Kafka's consumers. The broker has one record, and just enough of the protocol: the keys and IDs of its requests.
+
+BROKER = JUTE + """committed = []
+def serve(peer):
+    stream = peer.makefile("rb")
+    try:
+        while True:
+            key, _, call = struct.unpack(">hhi", frame(stream)[:8])
+            committed.extend([1] * (key == 8))
+            peer.sendall(sized(struct.pack(">ii", call, 0) + b"pay-4f2a" * (key == 1 and not committed)))
+    except (OSError, struct.error):
+        pass
+listener = socket.create_server(("", 7000))
+while True:
+    threading.Thread(target=serve, args=[listener.accept()[0]]).start()
+"""
+CONSUMER = JUTE + ASK + """broker = socket.create_connection(("kafka", 7000))
+def call(key):
+    broker.sendall(sized(struct.pack(">hhih", key, 0, 7, 16) + b"consumer-of-test"))
+    return frame(broker.makefile("rb"))
+fetch, commit, join = (lambda: b"pay-4f2a" in call(1)), (lambda: call(8)), (lambda: call(14))
+store = lambda: (connect(), ask("RPUSH", "ledger", "pay-4f2a"))
+time.sleep(1.5)
+"""
+
+
+def consumers(name, code, trouble, count=1):
+    test = unit_test('time.sleep(7), connect()\nassert ask("LRANGE", "ledger") == "?", "pay-4f2a is wrong"')
+    define(name, {"kafka": BROKER, "store": STORE, "consumer": CONSUMER + code + "\ntime.sleep(99)"}, test, trouble,
+           roles={"consumer": count})
+
+
+KILL = fault("crash", "consumer", length="100ms")
+consumers("a consumer commits first", "if fetch(): commit(), time.sleep(1), store()", KILL)
+consumers("a consumer commits last", "if fetch(): store(), time.sleep(1), commit()", KILL)
+consumers("a consumer is killed before its work", "if fetch(): time.sleep(1), store(), commit()", KILL)
+consumers("a consumer is replaced while it is paused",
+          'time.sleep(2 * (os.environ["ORRERY_INDEX"] == "2")), join()\nif fetch(): time.sleep(1), store()',
+          fault("pause", "n3", length="4s"), count=2)
+
+
 # Each row has words of a sentence, the run in which it is true, and the near misses. With None for that run, the words
 # are only looked up in the source.
 CLAIMS = [
@@ -489,6 +530,12 @@ CLAIMS = [
     ("no single fault makes it", "each fault leaks a socket", "one fault ends the service"),
     ("keeps repeating", "driver polls for ever", "driver polls twice", "driver polls five times"),
     ("the last distinct requests of", "client gives up", "client hangs before any request"),
+    # ConsumerConduct
+    ("commits its offset before it has stored", "a consumer commits first", "a consumer commits last",
+     "a consumer is killed before its work"),
+    ("The write is not idempotent", "a consumer commits last", "a consumer is killed before its work",
+     "a consumer is replaced while it is paused"),
+    ("is a zombie", "a consumer is replaced while it is paused", "a consumer commits last"),
     # Contention
     (", which comes from ", "client waits for the holder", "client sets no watch",
      "client is told that the lock is free"),
@@ -575,6 +622,7 @@ REASONS = [
     ("a request of the application while the test ran", "app swallows the error", "the last request is struck"),
     ("a request of an operation that shows the violation", "a job runs twice", "a crash loses a job"),
     ("it delayed a request until its client", "a request arrives after its retry", "a retry follows its request"),
+    ("it struck the consumer that had fetched", "a consumer commits last", "a consumer is killed before its work"),
     ("whose retry repeated a write", "shop charges for each try", "shop charges once"),
     ("it struck a request about ", "a request about the order is struck", "a crash follows the order"),
     ("it came later, and could undo", "a crash follows the order", "a crash precedes the order"),

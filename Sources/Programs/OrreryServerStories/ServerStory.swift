@@ -47,6 +47,8 @@ struct ServerStory {
   /// The item that a failed test's assertion names, such as `order 7`, with the requests that mention it; nil if none
   /// do.
   let clue: TestClue?
+  /// The Kafka record that a failed test's assertion names; nil if no consumer has fetched one.
+  let consumedRecord: ConsumedRecord?
   /// When the violation showed.
   let end: Moment
   @Boxed private(set) var failure: Failure
@@ -87,6 +89,9 @@ struct ServerStory {
     self.failure = failure
     end = failure.test?.span?.upperBound ?? shown
     clue = failure.test?.assertion.flatMap { TestClue(of: $0, in: run) }
+    consumedRecord = failure.test?.assertion.flatMap { [clue, end] in
+      ConsumedRecord(of: $0, or: clue, in: run, until: end)
+    }
     lateRequests = LateRequest.all(in: run, during: calls, of: failure)
     // What was not kept must not be told as something that did not happen.
     let isWhole: Bool = run.capture.overflow.map { shown < $0 } ?? true

@@ -35,7 +35,7 @@ extension ServerStory {
       failure.isLiveness
       ? (isAboutTime ? ofClocks : []) + ofStuckConnections + ofServersBehind + ofFailedExchanges
         + byTime + ofDatum
-      : (trail == nil ? ofLateRequests + ofDatum : ofDatum + ofLateRequests) + ofClue
+      : (trail == nil ? ofLateRequests + ofDatum : ofDatum + ofLateRequests) + ofConsumer + ofClue
         + (trail?.datum.call.hasSucceeded == true ? [] : ofOperations) + ofFiles
         + ofRepeatedWrite + ofServersBehind + ofApplicationsInTest
         + ofFailedExchanges + byTime
@@ -143,6 +143,14 @@ extension ServerStory {
     culprits(
       of: lateRequests.prefix(1).map(\.request),
       because: "it delayed a request until its client had given up and sent others")
+  }
+
+  /// The first fault that struck a consumer after it had fetched the record which a failed assertion names.
+  private var ofConsumer: [Suspect] {
+    guard let record = consumedRecord, record.effectiveWrites.count != 1 else { return [] }
+    return earlier.filter(strikesConsumer).prefix(1).map {
+      Suspect(impact: $0, reason: "it struck the consumer that had fetched \(record.name)")
+    }
   }
 
   /// The faults that made a test retry a request, which its server then carried out twice.
@@ -261,7 +269,8 @@ extension ServerStory {
       culprits(of: Array(failedExchanges.prefix(1)), because: "it struck the \(which)")
       + culprits(of: others, because: "it struck a request that failed")
     // Once the failure is traced to some requests, another that failed later is near it only in time.
-    let isLink: Bool = failure.isLiveness || trail == nil && (ofClue + ofRepeatedWrite).isEmpty
+    let isLink: Bool =
+      failure.isLiveness || trail == nil && (ofClue + ofConsumer + ofRepeatedWrite).isEmpty
     return all.enumerated().map {
       Suspect(impact: $1.impact, reason: $1.reason, isDirect: $0 == 0 && isLink)
     }

@@ -62,7 +62,7 @@ struct LateRequest {
 }
 
 extension CapturedMessage {
-  fileprivate var mayChangeData: Bool {
+  var mayChangeData: Bool {
     role != .handshake && !LateRequest.isReading(operation ?? "")
   }
 }

@@ -49,7 +49,8 @@ extension ServerStory {
     guard run.capture.overflow == nil else { return [] }
     let contention: Contention = Contention(story: self)
     let all: [any Mechanism] = [
-      LateArrival(story: self), SharedFiles(story: self), ApplicationConduct(story: self),
+      LateArrival(story: self), ConsumerConduct(story: self), SharedFiles(story: self),
+      ApplicationConduct(story: self),
       RequestMishaps(story: self),
       DatumCourse(story: self),
       ReplicaReach(story: self),

@@ -78,17 +78,23 @@ struct RepeatedWrite {
 
   /// Whether a request is a write that took effect: it was read and not refused, and any transaction of it committed.
   static func hasWritten(_ request: CapturedMessage, in run: CapturedRun) -> Bool {
-    guard verbs.contains(request.verb), request.received != nil, request.reply?.isError != true
-    else { return false }
-    let bounds: [CapturedMessage] = run.messages(on: run.capture.flows[request.flow]).filter {
+    verbs.contains(request.verb) && run.completion(of: request) != nil
+  }
+}
+
+extension CapturedRun {
+  /// The request that made a write take effect: itself, or the commit of its transaction; nil if it had no effect.
+  func completion(of request: CapturedMessage) -> CapturedMessage? {
+    guard request.received != nil, request.reply?.isError != true else { return nil }
+    let bounds: [CapturedMessage] = messages(on: capture.flows[request.flow]).filter {
       $0.isRequest
         && ($0.beginsTransaction || $0.isCommit || ["ROLLBACK", "DISCARD"].contains($0.verb))
     }
     guard bounds.last(where: { $0.sent <= request.sent })?.beginsTransaction == true else {
-      return true
+      return request
     }
     let end: CapturedMessage? = bounds.first { request.sent < $0.sent }
-    return end?.isCommit == true && end?.received != nil
+    return end?.isCommit == true && end?.received != nil ? end : nil
   }
 }
 
