@@ -186,6 +186,15 @@ def test_a_mistake_is_found_with_its_fault_and_its_story(shop, mistake, label, c
 
 
 @pytest.mark.slow
+def test_the_only_fault_of_a_run_is_named_although_a_later_test_fails(shop):
+    shop.write("test_shop.py", SUITE + """counts = [1]
+Shop.test_a = lambda self: counts.append(call("POST", os.urandom(8).hex()))
+Shop.test_b = lambda self: self.assertEqual(counts[-1], 1)""")
+    output = run(shop, f"{FAULTS} --seed 1 --runs 40 --max-failures 1", 1, tests=0, MISTAKE="retry")
+    assert re.search(r"cause: [a-z-]+ at store.*, during \S*test_a", output), output
+
+
+@pytest.mark.slow
 def test_late_tests_meet_as_many_faults_as_early_ones(shop):
     summary = shop.report(run(shop, f"{FAULTS} --seed 1 --runs 4 --json", 0, tests=120))
     counts = [test.get("faulted_runs", 0) for test in summary["tests"]]

@@ -19,6 +19,8 @@ extension CauseSearch {
     if attempt({ $0.choice.faultedTests = [] }) { return nil }
     if ownName.map({ name in attempt { $0.choice.faultedTests = [name] } }) != true {
       guard let faulted = lab.reruns[trial]?.faults.map(\.test) else { return unknown }
+      // `fewest` has nothing to try for a single fault.
+      if faulted.count == 1 { attempt { $0.choice.faultedTests = faulted } }
       var copy: CauseSearch = self
       _ = fewest(of: faulted, mayBeNone: false) { kept in
         copy.attempt { $0.choice.faultedTests = kept }
