@@ -8,6 +8,8 @@ extension Audits {
       .semantic("log", runs: Broker.runs, ending: \.withFinalPolls) { history in
         let twin: LogTwin = LogTwin(history)
         var expected = twin.expectation(mayRebalance: history.subscribes, isolatesWrites: false)
+        // The final polls have no times, so the checker measures no lag.
+        expected.counts.removeAll { $0.facts == ["worst-realtime-lag"] }
         guard expected.answer != .invalid, twin.hasUnpolledCommit else { return expected }
         expected.answer = history.finalEvent == nil ? .unknown : .invalid
         return expected

@@ -7,6 +7,8 @@ struct KafkaVersion: Comparable {
 
   /// The oldest release that the model follows.
   static let oldest: KafkaVersion = KafkaVersion(major: 3, minor: 8)
+  /// The first release whose KRaft controller obeys `unclean.leader.election.enable`.
+  static let electsUncleanly: KafkaVersion = KafkaVersion(major: 3, minor: 9)
   /// The first release that can have eligible leader replicas (KIP-966); earlier ones ignore their setting.
   static let offersEligibleLeaders: KafkaVersion = KafkaVersion(major: 4, minor: 0)
   /// The first release whose new clusters have them by default.
@@ -44,6 +46,11 @@ extension Translation {
   mutating func kafkaElections(below log: String) throws(ScenarioError) {
     let stated: ProductValue = read(KafkaVersion.key, default: KafkaVersion.usual.text)
     let version: KafkaVersion = try kafkaVersion(in: stated)
+    if version < .electsUncleanly, let unclean = peek("unclean.leader.election.enable"),
+      try unclean.flag()
+    {
+      remark(on: unclean, saying: "applies in the model, but before 3.9 only in ZooKeeper mode")
+    }
     let feature: ProductValue? = read("eligible.leader.replicas.version")
     let flag: ProductValue? = read("eligible.leader.replicas.enable")
     var (isOn, source): (Bool, ProductValue) = (version >= .prefersEligibleLeaders, stated)
