@@ -6,8 +6,6 @@ import Testing
   private static let prefix = "ORRERY_"
   private static let path = "docs/reference/environment.md"
   private static let table = "Tests/TidyTests/EnvironmentVariables.swift"
-  private static let command =
-    "ORRERY_RECORD_ENVIRONMENT=1 swift test --filter EnvironmentPageTests"
 
   /// Macros of the C preprocessor, whose names look like those of variables.
   private static let macros: Set = [
@@ -17,28 +15,6 @@ import Testing
   ]
 
   private static let inProduct = names(in: ["Sources", "python", "Package.swift"])
-
-  private static var page: String {
-    let head = """
-      # Environment variables
-
-      No variable affects the run of a built-in system. Real programs inherit some of your variables, \
-      and those can change a run and its verdict:
-      [servers](node-machine.md#what-a-node-sees-of-your-shell) \
-      and [Maelstrom nodes](supervisor.md#what-a-program-sees) get the settings of the runtimes,
-      and `orrery test` and other [clients with a workspace](test-programs.md#the-workspace) get nearly all. \
-      [Compose files](../guides/compose.md) can refer to any.
-
-      This page comes from `\(table)`, by `\(command)`.
-
-      """
-    let sections = VariableGroup.all.map { group in
-      let rows = group.variables.map { "| `\($0.name)` | \($0.meaning) |\n" }.joined()
-      return "\n## \(group.heading)\n\n\(group.introduction)\n\n| variable | meaning |\n|---|---|\n"
-        + rows
-    }
-    return head + sections.joined()
-  }
 
   /// Returns every word that begins with `ORRERY_` in these files and below these folders, except in the table.
   private static func names(in paths: [String]) -> Set<String> {
@@ -63,11 +39,9 @@ import Testing
 
   @Test func `the page is current`() throws {
     let file = Repository.root.appending(path: Self.path)
-    if ProcessInfo.processInfo.environment["ORRERY_RECORD_ENVIRONMENT"] != nil {
-      try Self.page.write(to: file, atomically: true, encoding: .utf8)
-    }
-    let isCurrent = try String(contentsOf: file, encoding: .utf8) == Self.page
-    #expect(isCurrent, "run: \(Self.command)")
+
+    let isCurrent = try String(contentsOf: file, encoding: .utf8) == VariableGroup.page
+    #expect(isCurrent, "run: scripts/generate/reference ORRERY")
   }
 
   @Test func `the table has every variable that the code names`() {

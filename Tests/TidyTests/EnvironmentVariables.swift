@@ -1,4 +1,6 @@
 /// A section of docs/reference/environment.md, which is generated from `VariableGroup.all`.
+///
+/// `scripts/generate/reference` runs this file by itself, so it must need nothing else.
 struct VariableGroup {
   let heading: String
   let introduction: String
@@ -6,6 +8,34 @@ struct VariableGroup {
   let variables: [(name: String, meaning: String)]
 
   static let all = [program, libraries, plugin, nodes, build, tests, internals]
+
+  static var page: String {
+    let head = """
+      # Environment variables
+
+      This page lists the variables that Orrery reads, and those that it sets for your programs. For example,
+      this command prints its report in 80 columns and without colour:
+
+      ```sh
+      COLUMNS=80 NO_COLOR=1 orrery run raft/steady
+      ```
+
+      No variable changes the run of a built-in system. Real programs inherit some of your variables, and those
+      can change a run and its verdict. Servers and Maelstrom nodes get [the variables that configure \
+      runtimes](supervisor.md#what-a-program-sees),
+      such as `JAVA_HOME`. The command of `orrery test`, like any client with a `workspace`, gets nearly all of your
+      variables. A Compose file can refer to any of them.
+
+      `scripts/generate/reference ORRERY` writes this page from `Tests/TidyTests/EnvironmentVariables.swift`.
+
+      """
+    let sections = all.map { group in
+      let rows = group.variables.map { "| `\($0.name)` | \($0.meaning) |\n" }.joined()
+      return "\n## \(group.heading)\n\n\(group.introduction)\n\n| variable | meaning |\n|---|---|\n"
+        + rows
+    }
+    return head + sections.joined()
+  }
 
   private static let program = VariableGroup(
     heading: "The program", introduction: "`orrery` reads these variables.",
@@ -34,7 +64,7 @@ struct VariableGroup {
       ("GITHUB_ACTIONS", "If `true`, a campaign prints annotations and writes a job summary."),
       ("GITHUB_STEP_SUMMARY", "The file to which a campaign appends that job summary."),
       ("GITHUB_WORKSPACE", "The checkout to which the paths in CI reports are relative."),
-      ("NO_COLOR", "Any text turns colour off."),
+      ("NO_COLOR", "Any non-empty value turns colour off."),
       ("FORCE_COLOR", "Turns colour on, even if the output is not a terminal."),
       ("TERM", "The value `dumb` turns colour off."),
       ("COLORTERM", "Says how many colours the terminal has."),
@@ -99,7 +129,7 @@ struct VariableGroup {
       ),
       (
         "ORRERY_MEMBER",
-        "In the words of a command that [adds or removes a member](operator-actions.md), that member's node."
+        "In a command that [adds or removes a member](operator-actions.md), the host name of that member."
       ),
       (
         "ORRERY_PROMOTED",
@@ -140,7 +170,7 @@ struct VariableGroup {
       ("ORRERY_SLOW_LINKS", "The prefixes of the scenarios that the audit of slow links runs."),
       ("ORRERY_RECORD_CALLS", "If set, the tests rewrite [System calls](system-calls.md)."),
       ("ORRERY_RECORD_DIGESTS", "If set, the tests rewrite the digests of the pinned runs."),
-      ("ORRERY_RECORD_ENVIRONMENT", "If set, the tests rewrite this page."),
+
       ("ORRERY_RECORD_STORIES", "If set, the tests rewrite the golden stories."),
       ("ORRERY_RECORD_TRANSCRIPTS", "If set, the tests rewrite the protocols' transcripts."),
       ("ORRERY_SEED", "The seed of an earlier `scripts/nightly` that is to be repeated."),
