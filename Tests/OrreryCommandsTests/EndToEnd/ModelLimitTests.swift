@@ -17,6 +17,7 @@ import Testing
     ("kafka?broker.session.timeout.ms=6000", #"options.heartbeat="1500ms""#),
     ("kafka?broker.heartbeat.interval.ms=4000", #"options.heartbeat="2250ms""#),
     ("kafka?replica.lag.time.max.ms=500", #"fetch_wait="250ms""#),
+    ("kafka?replica.lag.time.max.ms=2000", #"options.heartbeat="500ms""#),
     ("kafka?num.partitions=100", "partitions=64"),
     ("kafka?default.replication.factor=5", "system.roles.broker=5"),
     ("kafka?min.insync.replicas=4", "min_insync_replicas=3"),

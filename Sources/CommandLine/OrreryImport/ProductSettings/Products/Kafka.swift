@@ -78,13 +78,17 @@ extension Translation {
   fileprivate mutating func kafkaTimeouts(below log: String) throws(ScenarioError) {
     try duration("replica.lag.time.max.ms", default: "30000", to: log + "replica_lag")
     try duration("replica.fetch.wait.max.ms", default: "500", to: log + "fetch_wait")
-    // Kafka allows a wait as long as the lag, and refuses only a longer one.
-    if span(at: log + "fetch_wait") == span(at: log + "replica_lag") {
-      shorten(log + "fetch_wait", toFit: 2, timesInto: log + "replica_lag")
-    }
     try duration("broker.session.timeout.ms", default: "9000", to: log + "session")
     try duration("broker.heartbeat.interval.ms", default: "2000", to: log + "heartbeat")
     shorten(log + "heartbeat", toFit: Self.heartbeatsPerSession, timesInto: log + "session")
+    // The model's leader answers an idle fetch at its first heartbeat after the wait, and the follower must stay in
+    // sync until then. Kafka itself refuses only a wait that is longer than the lag.
+    if let lag = span(at: log + "replica_lag"), let wait = span(at: log + "fetch_wait"),
+      let beat = span(at: log + "heartbeat"), wait <= lag, beat >= lag - wait
+    {
+      shorten(log + "fetch_wait", toFit: 2, timesInto: log + "replica_lag")
+      shorten(log + "heartbeat", toFit: 4, timesInto: log + "replica_lag")
+    }
     try duration(
       "controller.quorum.election.timeout.ms", default: "1000",
       to: log + "controller_election_timeout")
