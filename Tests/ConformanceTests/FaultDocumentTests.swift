@@ -6,39 +6,27 @@ import Scenarios
 import Simulation
 import Testing
 
-/// The pages of faults name every kind, leave the rest to `orrery list faults`, and their examples run.
+/// The pages of faults explain every kind, and their examples run; Tests/Python/test_reference.py checks the lists.
 @Suite struct FaultDocumentTests {
   private static let pages = [
     "faults", "network-faults", "disk-faults", "clock-faults", "application-faults", "http-faults",
     "process-faults", "storms-and-leaks",
   ]
 
-  /// The text with every run of white space as one blank.
-  private func folded(_ text: String) -> String {
-    text.split { $0 == " " || $0 == "\n" }.joined(separator: " ")
-  }
-
   private func catalogue() throws -> String {
     try Self.pages.map { try Repository.text("docs/reference/\($0).md") }.joined(separator: "\n")
   }
 
   @Test(arguments: FaultKind.allCases)
-  func `every fault has a heading with its summary`(kind: FaultKind) throws {
-    let entry = folded("## `\(kind.rawValue)` \(kind.guide.summary)")
-    #expect(folded(try catalogue()).contains(entry), "\(kind.rawValue)")
-  }
-
-  @Test(arguments: pages)
-  func `every page begins with the command that prints semantics and keys`(page: String) throws {
-    let text = try Repository.text("docs/reference/\(page).md")
-    let heading = try #require(text.firstRange(of: "\n## "))
-    #expect(text[..<heading.lowerBound].contains("`orrery list faults KIND`"), "\(page)")
+  func `some page explains every fault`(kind: FaultKind) throws {
+    let isNamed: Bool = try catalogue().contains("`\(kind.rawValue)`")
+    #expect(isNamed)
   }
 
   @Test func `the examples of the document run, and their faults hit`() throws {
     let parts = try catalogue().split(separator: "```")
     let examples = parts.filter { $0.hasPrefix("json5\n") }.map { String($0.dropFirst(6)) }
-    #expect(examples.count >= 1)
+    #expect(examples.count >= 4)
     for example in examples {
       let scenario = try Scenario(SourceText(example, file: "docs/reference/faults.md"))
       let experiment = try OrreryCatalog.systems.experiment(for: scenario)

@@ -29,11 +29,9 @@ import Text
     try JSON5Parser.parse(SourceText(String(text), file: "docs"))
   }
 
-  /// The rows of the tables under a heading; `column` holds the defaults.
-  private func rows(
-    under heading: String, in page: String = "scenarios", prefix: String, column: Int = 1
-  ) throws -> [Row] {
-    let lines = try Repository.text("docs/reference/\(page).md").split(separator: "\n")
+  /// The rows of the table under a heading; `column` holds the defaults.
+  private func rows(under heading: String, column: Int) throws -> [Row] {
+    let lines = try Repository.text("docs/reference/scenarios.md").split(separator: "\n")
     let start = try #require(lines.firstIndex { $0.hasSuffix("# \(heading)") }, "\(heading)")
     let table = lines[(start + 1)...].prefix { !$0.hasPrefix("#") }
       .filter { $0.hasPrefix("| `") || $0.hasPrefix("| [`") }
@@ -45,22 +43,10 @@ import Text
       try #require(literals.isEmpty || literals.count == keys.count, "\(line)")
       return try keys.enumerated().map { place, key in
         Row(
-          path: prefix + key.1, isRequired: cells[column] == "required",
+          path: String(key.1), isRequired: cells[column] == "required",
           literal: literals.isEmpty ? nil : try parsed(literals[place].1))
       }
     }
-  }
-
-  private func documented() throws -> [Row] {
-    let sections = [
-      "system", "phases", "network", "disk", "clocks", "assumes", "check", "expect", "limits",
-      "axes", "extremes",
-      "interventions", "capsule",
-    ]
-    return try rows(under: "Top-level keys", prefix: "")
-      + sections.flatMap { try rows(under: $0, prefix: $0 + ".") }
-      + rows(under: "latency", prefix: "network.delay.")
-      + rows(under: "The `faults` section", in: "faults", prefix: "faults.")
   }
 
   private func flattened(_ form: ValueForm, prefix: String = "") -> [(String, ValueForm.Key)] {
@@ -69,37 +55,19 @@ import Text
     }
   }
 
-  /// The paths that the reference describes once for several places, or leaves to the fault catalogue.
-  private func implied(by paths: [String]) -> [String] {
-    let moved = { (from: String, to: String) in
-      paths.filter { $0.hasPrefix(from) && !$0.hasPrefix("network.links") }
-        .filter { $0 != "network.adversary" }
-        .map { to + $0.dropFirst(from.count) }
+  /// The keys of single kinds of fault are left to the generated lists, which have their meanings.
+  @Test func `the pages explain every key of the decoder`() throws {
+    let text: String = try ["scenarios", "faults"].map {
+      try Repository.text("docs/reference/\($0).md")
+    }.joined()
+    let ofFaults: [String] = FaultKind.allCases.flatMap {
+      [$0.rawValue] + ($0.drawn + $0.scripted).map(\.name)
     }
-    let scripted = FaultKind.allCases.flatMap { $0.scripted.map(\.name) }
-    // An intervention's `after` is an event, so it cannot hold the mark of an aimed fault.
-    let byHand = FaultKind.allCases.filter { !$0.needsHosts }.map { $0.scripted.map(\.name) }
-      .filter { !$0.contains("after") }
-    let drawn = FaultKind.allCases.flatMap { kind in
-      ["faults.\(kind.rawValue)"]
-        + (["every", "lasts", "first", "victims"] + kind.drawn.map(\.name)).map {
-          "faults.\(kind.rawValue).\($0)"
-        }
+    let names = Set(flattened(Self.form).map(\.1.name)).subtracting(ofFaults)
+    let missing = names.filter { name in
+      !["`\(name)`", "`\(name): ", " \(name): ", "# \(name)\n"].contains { text.contains($0) }
     }
-    return moved("network.", "network.links.") + moved("network.delay.", "disk.sync.") + drawn
-      + (["at", "for", "do", "add", "promote", "remove", "transfer"] + scripted)
-      .map { "faults.script.\($0)" }
-      + byHand.joined().map { "interventions.\($0)" }
-  }
-
-  @Test func `the reference has the keys of the decoder, and no others`() throws {
-    let (rows, keys) = (try documented(), flattened(Self.form))
-    let paths = Set(rows.map(\.path) + implied(by: rows.map(\.path)))
-    #expect(Set(keys.map(\.0)).subtracting(paths).sorted() == [], "undocumented")
-    #expect(paths.subtracting(keys.map(\.0)).sorted() == [], "not decoded")
-    for row in rows {
-      #expect(keys.first { $0.0 == row.path }?.1.isRequired == row.isRequired, "\(row.path)")
-    }
+    #expect(names.count > 80 && missing.sorted() == [])
   }
 
   /// All that a document decodes to, apart from the values that are kept for the system.
@@ -112,16 +80,16 @@ import Text
       ] as [Any])
   }
 
-  @Test func `writing out a documented default changes nothing`() throws {
+  @Test func `writing out a declared default changes nothing`() throws {
     let example = try parsed(Self.example)
-    let rows = try documented().filter { $0.literal != nil }
-    #expect(rows.count > 30)
-    for row in rows {
-      let path = row.path.replacing("axes.", with: "axes.a.").split(separator: ".").map(String.init)
-      let (key, literal) = (try #require(path.last), try #require(row.literal))
+    let keys = flattened(Self.form).filter { $0.1.writtenDefault != nil }
+    #expect(keys.count > 25)
+    for (name, declared) in keys {
+      let path = name.split(separator: ".").map(String.init)
+      let (key, literal) = (declared.name, try #require(declared.writtenDefault))
       let without = example.changing(path.dropLast()) { $0.removing([key]) }
       let with = example.changing(path.dropLast()) { $0.setting(key, to: literal) }
-      #expect(try meaning(of: with) == meaning(of: without), "\(row.path)")
+      #expect(try meaning(of: with) == meaning(of: without), "\(name)")
     }
   }
 
@@ -131,7 +99,7 @@ import Text
   {
     let system = try #require(OrreryCatalog.systems.first { $0.name == name })
     let keys = try #require(system.reference().first?.clients).keys
-    let rows = try rows(under: "clients", prefix: "", column: column)
+    let rows = try rows(under: "clients", column: column)
     #expect(Set(rows.map(\.path)) == Set(keys.map(\.name)))
     for row in rows {
       let key = try #require(keys.first { $0.name == row.path })
