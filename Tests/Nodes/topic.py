@@ -76,7 +76,8 @@ def perform(request):
         return {}
     assert request.get("partition", 0) < partitions()
     text = {"text": labelled(request)} if "value" in request else {}
-    with errors_as(CRASH, OSError, ValueError), socket.create_connection((os.environ["ORRERY_SERVER"], 7000), 1) as link:
+    server = (os.environ["ORRERY_SERVER"], 7000)
+    with errors_as(CRASH, OSError, ValueError), socket.create_connection(server, 1) as link:
         link.sendall(json.dumps({**request, **text, "client": os.environ["ORRERY_NODE"]}).encode() + b"\n")
         reply = json.loads(link.makefile().readline())
     for record in reply.get("records", []):

@@ -40,4 +40,4 @@ def test_what_the_scenario_turns_off_is_not_requested(lab, flaw, keys):
 
 
 def test_it_has_no_mapping_to_http(lab):
-    assert "the workload topic needs a driver" in run(lab, code=64, http={"port": 7000})
+    assert "the workload topic needs a driver" in run(lab, code=65, http={"port": 7000})

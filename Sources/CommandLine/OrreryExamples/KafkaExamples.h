@@ -8,6 +8,9 @@
   {"servers/kafka/acks-one.json5", (const unsigned char[]){
 #embed "../../../examples/servers/kafka/acks-one.json5" suffix(,)
   0}},
+  {"servers/kafka/archive-classes.sh", (const unsigned char[]){
+#embed "../../../examples/servers/kafka/archive-classes.sh" suffix(,)
+  0}},
   {"servers/kafka/check-counts.py", (const unsigned char[]){
 #embed "../../../examples/servers/kafka/check-counts.py" suffix(,)
   0}},
@@ -46,4 +49,7 @@
   0}},
   {"servers/kafka/swarm.json5", (const unsigned char[]){
 #embed "../../../examples/servers/kafka/swarm.json5" suffix(,)
+  0}},
+  {"servers/kafka/transactions-swarm.json5", (const unsigned char[]){
+#embed "../../../examples/servers/kafka/transactions-swarm.json5" suffix(,)
   0}},

@@ -21,8 +21,8 @@ COMMON: dict[str, Any] = {
     "socket.timeout.ms": REQUEST_TIMEOUT * 1000, "socket.connection.setup.timeout.ms": 1000,
     "reconnect.backoff.max.ms": 500, "topic.metadata.refresh.interval.ms": 2000,
 }
-PRODUCER = {**COMMON, "linger.ms": 0, "message.timeout.ms": DEADLINE * 1000, "request.timeout.ms": 1000}
-CONSUMER = {
+PRODUCER: dict[str, Any] = {**COMMON, "linger.ms": 0, "message.timeout.ms": DEADLINE * 1000}
+CONSUMER: dict[str, Any] = {
     **COMMON, "group.id": "readers", "isolation.level": "read_committed", "enable.auto.commit": False,
     "auto.offset.reset": "earliest", "fetch.wait.max.ms": 300, "fetch.error.backoff.ms": 200,
     "session.timeout.ms": 2000, "heartbeat.interval.ms": 500, "max.poll.interval.ms": 4000,
@@ -44,7 +44,9 @@ def produce(request: Body, producer: Any) -> Body:
     reports: list[tuple[Any, Any]] = []
     producer.produce(TOPIC, labelled(request), partition=request["partition"],
                      on_delivery=lambda error, message: reports.append((error, message)))
-    producer.flush(DEADLINE + REQUEST_TIMEOUT)
+    # A fatal error that comes together with a report leaves the library as a SystemError.
+    with errors_as(CRASH, SystemError):
+        producer.flush(DEADLINE + REQUEST_TIMEOUT)
     if not reports:
         raise Failure(TIMEOUT, "no delivery report")
     error, message = reports[0]
