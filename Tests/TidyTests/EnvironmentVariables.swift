@@ -57,6 +57,10 @@ struct VariableGroup {
       ("TMPDIR", "The nodes' working directories lie in this folder, by default `/tmp`."),
       ("PATH", "Orrery looks up the programs that a scenario starts in these folders."),
       (
+        "KAFKA_HOME",
+        "The Kafka distribution from which `orrery test --with` starts [its brokers](test-services.md#kafka)."
+      ),
+      (
         "SOURCE_DATE_EPOCH",
         "The Unix time that counts as now when Orrery writes [a date](outside-services.md#the-date) into a scenario."
       ),
