@@ -60,7 +60,9 @@ package final class ClusterFeed: Sendable {
     guard let thread = BusyThread.latest, thread.isRestless else { return news }
     let last: Status? = taken.withLock { $0 }
     let start: String = last.map { "\($0.text); " } ?? ""
-    return Status(time: last?.time ?? 0, text: "\(start)\(thread.description) is busy")
+    var status: Status = Status(time: last?.time ?? 0, text: "\(start)\(thread.description) is busy")
+    status.lines = news?.lines ?? []
+    return status
   }
 
   /// Runs `work` while every simulated run that reports its progress here is blocked at its next attempt to do so.
