@@ -75,6 +75,7 @@ import Text
     let families = [
       SystemFamily("Sagas", protocols: ["saga"]) { $0.provide([]) },
       SystemFamily("Consensus", protocols: ["raft"]) { _ in },
+      SystemFamily("Maelstrom", protocols: ["programs"]) { $0.provide([]) },
     ]
     let scenario = try Repository.scenario("raft/steady.json5")
     let text = #expect(throws: ScenarioError.self) { try families.system(of: scenario) }?.render()

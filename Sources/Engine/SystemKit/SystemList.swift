@@ -50,7 +50,9 @@ extension [SystemFamily] {
     let name = try value.choice(of: "protocol", among: flatMap(\.protocols))
     guard let family = family(of: scenario) else { throw value.failure("unknown protocol") }
     guard !family.isOmitted else {
-      let wanted = filter { !$0.isOmitted }.map(\.name) + [family.name]
+      // Every build has the family of external programs, and the manifest does not know its name.
+      let chosen = filter { !$0.isOmitted && !$0.protocols.contains("programs") }
+      let wanted = chosen.map(\.name) + [family.name]
       throw value.failure(
         "protocol \"\(name)\" is in the family \(family.name), which this build omits",
         hint: "build without ORRERY_FAMILIES, or with "
