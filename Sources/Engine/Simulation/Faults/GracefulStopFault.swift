@@ -18,8 +18,9 @@ struct GracefulStopFault: NodeFaultType {
       + "SIGKILL.",
     semantics:
       "This is how Docker and Kubernetes stop a container; a role's stop_signal replaces "
-      + "SIGTERM. No exit code is a finding. The node starts again when the fault has ended and "
-      + "its programs are gone. max_down counts it as down for at least the grace period.")
+      + "SIGTERM. The program may exit with any code; that is not a finding. The node starts "
+      + "again when the fault has ended and its programs are gone. max_down counts it as down "
+      + "for at least the grace period.")
 
   let node: NodeID
   let period: Nanoseconds

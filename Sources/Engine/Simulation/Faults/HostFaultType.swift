@@ -64,7 +64,7 @@ extension HostFaultType {
 extension FaultParameter {
   static let pick: FaultParameter = FaultParameter(
     "pick", as: .integer(0...999_999), absence: .standard(.integer(0), "0"),
-    meaning: "makes the choices that the other keys leave open; random faults draw it")
+    meaning: "a seed for the details that you do not set; change it to vary them")
 
   static let peer: FaultParameter = FaultParameter(
     "peer", as: .nodes, absence: .none("any"), meaning: "the nodes at the other end")

@@ -7,14 +7,17 @@ struct NameMoveFault: HostFaultType {
   static let evidence: HostEffect = .movedNamesResolved
   static let keys: [FaultParameter] = [
     .text(
-      "name", without: "each that the node can have", meaning: "one of system.options.hostnames")
+      "name", without: "all names that list the victim",
+      meaning: "one of system.options.hostnames")
   ]
   static let guide: FaultGuide = FaultGuide(
     summary:
       "A host name moves to another node, as in a managed failover.",
     semantics:
-      "The name moves to the victim, or to the next of the name's nodes if the victim has it "
-      + "already, and stays there after the faults heal. Its promote and demote commands run. "
+      "Each name in system.options.hostnames lists the nodes that it can point at. The name "
+      + "moves to the victim; if it points there already, it moves to the next node in that "
+      + "list. It stays there after the faults heal. If the name has a promote command, that "
+      + "runs on the new node, and its demote command runs on the old one. "
       + "Each node keeps the old address until the TTL of its last answer is over, and open "
       + "connections stay with the old node.")
 
