@@ -4,7 +4,7 @@
   import OrreryLinux
   @testable import OrreryTCP
 
-  /// Which reply a middlebox loses, and how the client learns of that.
+  /// Which reply a middlebox loses or which request it holds, and how the client learns of that.
   struct LostReplyTests {
     /// A client and a server, with a middlebox before the server and a millisecond between them.
     private struct Talk {
@@ -22,8 +22,8 @@
         )
       }
 
-      func arm(pick: UInt64, request: String? = nil) {
-        let fault = ConnectionFault(.lostReply, peers: nil, port: nil, request: request, pick: pick)
+      func arm(_ kind: ConnectionFault.Kind = .lostReply, pick: UInt64, request: String? = nil) {
+        let fault = ConnectionFault(kind, peers: nil, port: nil, request: request, pick: pick)
         box.orders.append(Middlebox.Order(fault: fault))
       }
 
@@ -141,6 +141,34 @@
       ]
       #expect(arrivals == [true, true, true, false])
       #expect(talk.box.strikes.first?.text.hasPrefix(#"n1:80 answers "/Pay" of n2"#) == true)
+    }
+
+    /// A request of each decoded protocol, with a text that it has: gRPC, Kafka, MySQL, ZooKeeper, MQTT and AMQP.
+    private static let requests: [(text: String, bytes: String)] = [
+      (
+        "/Pay",
+        "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\u{18}\u{1}\u{5}\0\0\0\u{1}D\u{4}/Pay_\u{10}application/grpc"
+      ),
+      ("EndTxn", "\0\0\0\u{1a}\0\u{1a}\0\0\0\0\0\u{7}\0\u{10}producer-of-test"),
+      ("COMMIT", "\u{7}\0\0\0\u{3}COMMIT"),
+      ("/lock", "\0\0\0\u{11}\0\0\0\u{1}\0\0\0\u{2}\0\0\0\u{5}/lock"),
+      ("jobs", "2\u{b}\0\u{4}jobs\0\u{7}tea"),
+      ("jobs", "\u{1}\0\u{1}\0\0\0\r\0<\0(\0\0\0\u{4}jobs\0"),
+    ]
+
+    @Test(arguments: requests.indices)
+    func `a late request arrives whole, long after its client's reset`(index: Int) throws {
+      var talk = try Talk()
+      let request = Array(Self.requests[index].bytes.utf8)
+      talk.arm(.lateRequest, pick: 0, request: Self.requests[index].text)
+      talk.client.write(request, wantsMore: false)
+      talk.wait(4_900)
+      #expect(talk.server.incoming.isEmpty && talk.client.state == .closed)
+      talk.wait(120)
+      #expect(
+        talk.server.state == .established && talk.server.incoming.bytes(atMost: .max) == request)
+      talk.wait(100)
+      #expect(talk.server.state == .closed && !talk.box.holdsResponse)
     }
 
     @Test func `the name of a call tells its purpose`() throws {

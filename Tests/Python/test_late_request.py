@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 from test_mechanisms import PYTHON, STORE, fault
-from test_story_truth import ASK, PATH
+from test_story_truth import ASK, PATH, ROOT
 
 
 def scenario(lab, server, client, script, chaos="test", **keys):
@@ -82,6 +82,13 @@ def add(amount): return int(urllib.request.urlopen("http://store:7000/add", b"%d
     "redis": ({"command": ["redis-server", "--protected-mode", "no"], "ready": {"port": 6379}}, "INCRBY",
               """import redis
 def add(amount): return redis.Redis("store").incrby("sum", amount)"""),
+    "postgres": ({"user": "postgres", "setup": ["./setup.sh"], "command": ["./start-postgres.sh"],
+                  "ready": {"log": "ready to accept connections"}, "env": {"SYNCHRONOUS_COMMIT": "on"}}, "UPDATE",
+                 """import psycopg2
+def add(amount):
+    (link := psycopg2.connect(host="store", user="postgres")).autocommit = True
+    (sql := link.cursor()).execute("UPDATE accounts SET balance = balance + %s WHERE id = 0 RETURNING *", [amount])
+    return sql.fetchone()[1]"""),
 }
 
 
@@ -89,8 +96,12 @@ def add(amount): return redis.Redis("store").incrby("sum", amount)"""),
 @pytest.mark.slow
 def test_a_retry_of_an_increment_counts_twice(lab, protocol):
     server, request, client = PROTOCOLS[protocol]
-    if not shutil.which(server["command"][0], path=PATH["PATH"]):
-        pytest.skip(f"{server['command'][0]} is not installed")
+    if program := {"redis": "redis-server", "postgres": "pg_ctlcluster"}.get(protocol):
+        pytest.importorskip(client.split()[1])
+        if not shutil.which(program, path=PATH["PATH"]):
+            pytest.skip(f"{program} is not installed")
+    for name in "setup.sh", "start-postgres.sh":
+        lab.write(name, (ROOT / "examples/servers/postgres" / name).read_text())
     scenario(lab, server, client + """
 import time
 time.sleep(2.2)
