@@ -20,10 +20,10 @@ import Testing
     "Error: lost #\n    at f (/scenario/a.js:1:#)\nNode.js v18.1",
   ])
   func `any other failure is known by its words, without their values`(log: String) throws {
-    let error = try #require(output(log.replacing("#", with: "1")).lastError)
-    #expect(output(log.replacing("#", with: "23")).lastError == error)
+    let error = try #require(output(log.replacing("#", with: "1")).lastError?.description)
+    #expect(output(log.replacing("#", with: "23")).lastError?.description == error)
     let other = log.replacing("lost", with: "late").replacing("assert a", with: "assert b")
-    #expect(output(other).lastError != error)
+    #expect(output(other).lastError?.description != error)
   }
 
   @Test(arguments: [
