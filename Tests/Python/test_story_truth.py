@@ -765,6 +765,23 @@ def test_an_error_of_a_server_is_not_said_to_precede_the_failure_of_a_test(lab):
     assert 'n1 logged "ERROR out of ink" in this run' in lab.orrery("run s.json5 --allow-scenario --no-story", 1)
 
 
+failed_test("an idle fault would strike in the place of another", 'connect(), time.sleep(2.5), ask("GET", "mode")',
+            fault("lost-reply", "store", "1s", "2s"), RESET)
+
+
+def test_a_fault_that_only_waited_does_not_clear_the_one_that_struck(told):
+    text = told("an idle fault would strike in the place of another")["cause"]["text"]
+    assert "the connection-reset at 2000.0 ms, is needed" in text, text
+
+
+ZEROS = durable("", 'items.append(value), put("log", bytes(8), 8 * len(items))')
+define("the value is written as zeros", {"store": ZEROS}, SET, CRASH, workload="set", rate=4)
+
+
+def test_a_write_of_zeros_is_a_write(told):
+    assert not has(told("the value is written as zeros"), "without having written")
+
+
 def test_a_headline_quotes_no_log(told):
     story = told("a rollback is synced")
     assert "n1 logs: OSError: the data is corrupt" in prose(story)

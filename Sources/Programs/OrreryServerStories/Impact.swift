@@ -59,6 +59,9 @@ struct Impact {
       || [.processKill, .command, .nameMove, .deployment].contains(kind)
   }
 
+  /// Whether the fault has no effect unless a program runs into it.
+  var waitsForChance: Bool { kind.isAimed || Self.waiting.contains(kind) }
+
   /// Whether the fault ends processes.
   var stops: Bool { Self.stopping.contains(kind) }
 
@@ -149,7 +152,7 @@ struct Impact {
     if kind.isAimed { findAim(in: run) }
     if kind == .nameMove { hits = hits.map { (beginning, nil, $0.text) } }
     let period: ClosedRange<Instant> = period
-    if kind.isAimed || Self.waiting.contains(kind) {
+    if waitsForChance {
       hasStruck = !hits.isEmpty
     } else if kind == .tornWrite {
       hasStruck = nodes.flatMap { run.capture.disk(of: $0).powerLosses }

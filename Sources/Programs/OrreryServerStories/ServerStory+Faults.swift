@@ -26,7 +26,7 @@ extension ServerStory {
     let ranked: [Suspect] = rankedSuspects
     var blamed: [Int] = ablation?.blamedEntries(of: run.record.plan) ?? []
     if let rerun, ablation == nil, impacts.contains(where: \.hasStruck) {
-      check = check(ranked, by: rerun)
+      check = check(ranked, by: { [self] in rerun(withWaitingFaults($0)) })
       blamed = [check?.deciding].compactMap(\.self)
     }
     let open: [Suspect] = ranked.filter {
@@ -54,6 +54,19 @@ extension ServerStory {
     named += distinct.prefix(max(0, Self.mostNamed - named.count))
     faults.name(
       impacts.map(\.entry).filter { entry in named.contains { $0.impact.entry == entry } })
+  }
+
+  /// Some faults that a rerun omits, and the idle ones that were still waiting for their chance when those struck.
+  ///
+  /// An idle fault could otherwise strike in their place, and the rerun would fail for a fault that it was not to have.
+  private func withWaitingFaults(_ omitted: [Int]) -> [Int] {
+    guard let first = impacts.first(where: { $0.hasStruck && omitted.contains($0.entry) }) else {
+      return omitted
+    }
+    let waiting: [Impact] = impacts.filter {
+      $0.waitsForChance && !$0.hasStruck && first.moment.instant <= $0.member.ends
+    }
+    return omitted + waiting.map(\.entry).filter { !omitted.contains($0) }
   }
 
   /// Reruns the seed without some faults to find the one that caused the failure, trying the suspects first.

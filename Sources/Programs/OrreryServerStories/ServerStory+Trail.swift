@@ -124,7 +124,8 @@ extension ServerStory {
     let disk: CapturedDisk = run.capture.disk(of: trail.server)
     guard trail.datum.call.hasSucceeded, !trail.service.isPoint, !disk.hasMappings,
       !run.isAboutDuplicate, trail.serverEnd != nil,
-      !disk.writes.contains(where: { trail.service.contains($0.moment) })
+      // The operations also have the writes of zeros, which `writes` leaves out.
+      !disk.operations.contains(where: { $0.range != nil && trail.service.contains($0.moment) })
     else { return [] }
     let node: NodeID = NodeID(trail.server)
     let reply: Step = (

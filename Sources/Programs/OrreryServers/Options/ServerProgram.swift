@@ -162,14 +162,7 @@ struct ServerProgram: Hashable, Sendable {
     service = try OutsideService(in: &section, listeningOn: readiness.port)
     after = try section.optional("after")?.roles(among: roles) ?? []
     afterStart = try section.optional("after_start")?.roles(among: roles) ?? []
-    let policy: RestartPolicy? = try section.optional("restart_policy")?.object(RestartPolicy.init)
-    restartPolicy = policy ?? restartPolicy
-    restarts =
-      try section.optional("restart", otherwise: "true if there is a restart_policy")?.boolean()
-      ?? (policy != nil)
-    restartsAfterSuccess =
-      try section.optional("restart_after_success", otherwise: "the value of restart")?.boolean()
-      ?? restarts
+    try readRestarts(in: &section)
     let preemption: RolePreemption = try section.value(
       "preemption", default: .text(RolePreemption.inherit.rawValue)
     )
@@ -183,6 +176,17 @@ struct ServerProgram: Hashable, Sendable {
       try section.optional("publish")?.list { (port) throws(ScenarioError) in
         try port.publishedPort()
       } ?? []
+  }
+
+  private mutating func readRestarts(in section: inout StrictObject) throws(ScenarioError) {
+    let policy: RestartPolicy? = try section.optional("restart_policy")?.object(RestartPolicy.init)
+    restartPolicy = policy ?? restartPolicy
+    restarts =
+      try section.optional("restart", otherwise: "true if there is a restart_policy")?.boolean()
+      ?? (policy != nil)
+    restartsAfterSuccess =
+      try section.optional("restart_after_success", otherwise: "the value of restart")?.boolean()
+      ?? restarts
   }
 
   /// One of its commands for a node, with `$NAME` and `${NAME}` replaced for the variables that it is given.

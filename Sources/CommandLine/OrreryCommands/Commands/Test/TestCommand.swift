@@ -22,10 +22,7 @@ struct TestCommand {
   let context: CommandContext
 
   func run() throws(CommandFailure) -> ExitCode {
-    try refuseContradictions()
-    try TestReplay.requireSeed(in: context)
-    try ProgramPermission.requireProgram(context.arguments.words[0])
-    CommandSecrets.current.warnOfEncodedSecrets(in: context.arguments.words)
+    try checkArguments()
     // The user has typed the command, and so allowed it.
     ProgramPermission.trustsNamedScenarios.store(true, ordering: .relaxed)
     let chosenDate: String? = try TestDate.given(in: context)
@@ -87,6 +84,13 @@ struct TestCommand {
     scenario.addFaults(of: preset, lasting: calm.length)
     scenario.judgeAsOrdinary(by: calm.section)
     return calm
+  }
+
+  private func checkArguments() throws(CommandFailure) {
+    try refuseContradictions()
+    try TestReplay.requireSeed(in: context)
+    try ProgramPermission.requireProgram(context.arguments.words[0])
+    CommandSecrets.current.warnOfEncodedSecrets(in: context.arguments.words)
   }
 
   private func refuseContradictions() throws(CommandFailure) {

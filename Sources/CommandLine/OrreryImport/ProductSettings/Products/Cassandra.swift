@@ -142,17 +142,7 @@ extension Translation {
       "ANY": 1, "ONE": 1, "LOCAL_ONE": 1, "TWO": 2, "THREE": 3, "QUORUM": quorum,
       "LOCAL_QUORUM": quorum, "EACH_QUORUM": quorum, "ALL": factor,
     ])
-    if word == "ANY" {
-      guard !isRead else {
-        throw level.failure("cannot be ANY for reads", hint: "use write_consistency=ANY")
-      }
-      remark(on: level, saying: "ANY runs as ONE: in the model a hint alone acknowledges no write")
-      omit("writes at ANY of which there is only a hint", from: .lost, .stale)
-    } else if word.hasPrefix("LOCAL_") {
-      let cause: String =
-        isRead ? "reads in another data centre" : "writes that only a failed data centre had"
-      omit("\(cause), at \(word)", from: isRead ? .stale : .lost)
-    }
+    try noteWhatIsNotModelled(of: level, named: word, isRead: isRead)
     let levels: [(count: Int, name: String)] = [(1, "one"), (quorum, "quorum"), (factor, "all")]
     guard count <= factor else {
       throw level.failure(
@@ -170,5 +160,24 @@ extension Translation {
     set(
       isRead ? "clients.read_levels" : "clients.write_levels",
       to: .object(of: [(name, .integer(1))]), from: level)
+  }
+
+  /// The levels that rest on hints or on several data centres run as the nearest that the model has.
+  private mutating func noteWhatIsNotModelled(
+    of level: ProductValue, named word: String, isRead: Bool
+  )
+    throws(ScenarioError)
+  {
+    if word == "ANY" {
+      guard !isRead else {
+        throw level.failure("cannot be ANY for reads", hint: "use write_consistency=ANY")
+      }
+      remark(on: level, saying: "ANY runs as ONE: in the model a hint alone acknowledges no write")
+      omit("writes at ANY of which there is only a hint", from: .lost, .stale)
+    } else if word.hasPrefix("LOCAL_") {
+      let cause: String =
+        isRead ? "reads in another data centre" : "writes that only a failed data centre had"
+      omit("\(cause), at \(word)", from: isRead ? .stale : .lost)
+    }
   }
 }

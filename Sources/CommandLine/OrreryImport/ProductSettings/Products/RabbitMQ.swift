@@ -183,6 +183,14 @@ extension Translation {
         omit("dead letters without dead-letter-strategy=at-least-once", from: .lost)
       }
     }
+    try rabbitDeliveryLimit(of: queue, deadLettersTo: exchange)
+  }
+
+  private mutating func rabbitDeliveryLimit(
+    of queue: RabbitQueue, deadLettersTo exchange: ProductValue?
+  )
+    throws(ScenarioError)
+  {
     let declared: ProductValue? = argument("delivery-limit")
     let defaultText: ProductValue = read(
       "delivery-limit", "definition.delivery-limit", default: "20")
