@@ -85,7 +85,7 @@ import Testing
     }
   }
 
-  private func verdict(onOffsets write: (inout Script) -> Void) throws -> [String] {
+  private func verdictOnOffsets(after write: (inout Script) -> Void) throws -> [String] {
     try verdict(hasConsumers: true) {
       $0.read([0: 10])
       write(&$0)
@@ -161,7 +161,7 @@ import Testing
       (3, "uncommitted-offset [4]"),
     ]
     for (offset, expected) in cases {
-      let found: [String] = try verdict(onOffsets: {
+      let found: [String] = try verdictOnOffsets(after: {
         $0.commit(2)
         $0.commit(1, by: 1)
         $0.committed(offset)
@@ -171,7 +171,7 @@ import Testing
   }
 
   @Test func `a commit with an unknown outcome may take effect late`() throws {
-    let found: [String] = try verdict(onOffsets: {
+    let found: [String] = try verdictOnOffsets(after: {
       $0.commit(1, .info)
       $0.commit(2, by: 2)
       $0.committed(1, by: 2)
@@ -183,7 +183,7 @@ import Testing
   func `a read during the faults must know only its own client's commits`(
     reader: Int64, expected: String
   ) throws {
-    let found: [String] = try verdict(onOffsets: {
+    let found: [String] = try verdictOnOffsets(after: {
       $0.commit(1)
       $0.committed(nil, isFinal: false, by: reader)
       $0.committed(1, by: reader)
@@ -193,9 +193,9 @@ import Testing
 
   @Test func `a pass needs the final reads, and a commit of the group`() throws {
     #expect(try verdict { $0.poll([0: 10]) } == ["no final read succeeded after the last write"])
-    #expect(try verdict(onOffsets: { $0.committed(nil) }) == ["no commit succeeded"])
+    #expect(try verdictOnOffsets(after: { $0.committed(nil) }) == ["no commit succeeded"])
     #expect(
-      try verdict(onOffsets: { $0.commit(1) })
+      try verdictOnOffsets(after: { $0.commit(1) })
         == ["no final read of the committed offsets succeeded"])
   }
 }
