@@ -73,7 +73,8 @@ struct Datum {
     if evidence.explanation != nil { return run.record.missedWrite.map { run.calls[$0.position] } }
     let told: [CapturedRun.Call] = run.toldOperations.map { run.calls[$0.position] }
     let named: Int64? = run.record.outcome.finding?.subject?.datum.flatMap { Int64($0) }
-    return told.first { Operation.addingFunctions.contains($0.function) && $0.hasSucceeded }
+    let adding: [String] = Operation.addingFunctions + ["send"]
+    return told.first { adding.contains($0.function) && $0.hasSucceeded }
       ?? run.calls.first {
         Operation.addingFunctions.contains($0.function)
           && $0.operation.written == named.map(Value.integer)
