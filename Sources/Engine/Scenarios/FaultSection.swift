@@ -26,10 +26,7 @@ struct FaultSection {
     let victims =
       try section.optional("victims", otherwise: "all servers")?.nodes(cluster) ?? cluster.servers
     profile.maxDown = try budget(&section, cluster: cluster)
-    profile.domains =
-      try section.optional("domains")?.list { (value) throws(ScenarioError) in
-        try domain(value, in: cluster)
-      } ?? []
+    profile.domains = try domains(in: &section, of: cluster)
     for kind in FaultKind.allCases {
       guard let value = section.optional(kind.rawValue) else { continue }
       try require(disk, for: kind, at: value)
@@ -53,6 +50,14 @@ struct FaultSection {
     // The sort is stable: steps of one time keep the order of the file.
     faults.steps.sort { $0.time < $1.time }
     return faults
+  }
+
+  private static func domains(in section: inout StrictObject, of cluster: ClusterShape)
+    throws(ScenarioError) -> [[NodeID]]
+  {
+    try section.optional("domains")?.list { (value) throws(ScenarioError) in
+      try domain(value, in: cluster)
+    } ?? []
   }
 
   /// Reads what the system promises to survive; a wipe is no part of it unless it is listed.

@@ -211,10 +211,7 @@ extension Scenario {
     let world = try World(file: &file, in: nodes, needsPhases: !system.isOfServers)
     try world.requireTest(in: &file, of: system, clients: clients)
     (self.system, self.clients, cluster, self.world) = (system, clients, nodes, world)
-    let contract = try file.optional("assumes", otherwise: "no restriction")?.object {
-      (section) throws(ScenarioError) in
-      try FaultSection.contract(&section, in: nodes)
-    }
+    let contract = try Self.contract(in: &file, for: nodes)
     let faults = try system.faults(in: &file, of: source, for: nodes, in: world, with: preset)
     let disk = system.faultyDisk(in: world)
     var planned =
@@ -238,6 +235,15 @@ extension Scenario {
     variations = try file.optional("varies")?.object(ScenarioVariation.all) ?? []
     extremes = try ExtremesSection(file.value(ExtremesSection.key, default: .flag(false)))
     capsule = try file.optional(Capsule.key)?.object(Capsule.init)
+  }
+
+  private static func contract(in file: inout StrictObject, for nodes: ClusterShape)
+    throws(ScenarioError) -> FaultContract?
+  {
+    try file.optional("assumes", otherwise: "no restriction")?.object {
+      (section) throws(ScenarioError) in
+      try FaultSection.contract(&section, in: nodes)
+    }
   }
 }
 

@@ -5,7 +5,10 @@ struct LateRequestFault: HostFaultType {
   static let name: String = "late-request"
   static let key: UInt64 = 88
   static let evidence: HostEffect = .requestsHeld
-  static let keys: [FaultParameter] = LostReplyFault.keys
+  static let keys: [FaultParameter] =
+    FaultParameter.connections + [
+      .text("request", without: "any", meaning: "a text in the request")
+    ]
   static let guide: FaultGuide = FaultGuide(
     summary:
       "A request is held while its client retries, and reaches the server afterwards; this finds "

@@ -76,9 +76,7 @@ struct LogRules: Invariants, RuleKeeper {
     case .acknowledged(let partition, let end, let epoch):
       try judge(acknowledged: end, of: partition, by: node, in: epoch)
     case .acknowledgedByLeader(let partition, let record, let offset):
-      if offset >= lastPromised[partition]?.offset ?? .zero {
-        lastPromised[partition] = (record, offset)
-      }
+      notePromise(of: record, at: offset, in: partition)
     case .shown(let partition, let end, let isolation):
       try judge(shown: end, of: partition, by: node, isolation: isolation)
     case .removed(let partition): partitions[partition, default: .init()].copies[node] = nil
@@ -90,6 +88,12 @@ struct LogRules: Invariants, RuleKeeper {
     case .produce(let deed): try judge(deed, by: node)
     case .consumer, .timedOut: break  // for the rules of consumers and hosts
     }
+  }
+
+  private mutating func notePromise(of record: Record, at offset: Offset, in partition: PartitionID)
+  {
+    guard offset >= lastPromised[partition]?.offset ?? .zero else { return }
+    lastPromised[partition] = (record, offset)
   }
 
   /// A leader that flushes before it answers counts only what is on its disk.

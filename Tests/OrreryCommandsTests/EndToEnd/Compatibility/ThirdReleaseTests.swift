@@ -12,7 +12,8 @@ import Testing
   }
 
   /// The released run had eligible leader replicas, which is right only for Kafka 4.1 and later.
-  @Test(.needsAllFamilies, arguments: [("?version=4.1", "82b272d173d59086"), ("", "bfe80abb0535c824")])
+  @Test(
+    .needsAllFamilies, arguments: [("?version=4.1", "82b272d173d59086"), ("", "bfe80abb0535c824")])
   func `a scenario with Kafka's files repeats its run`(override: String, digest: String) throws {
     let report = try Release.v9a96c779.workbench()
       .orrery("run kafka.json5\(override) --seed 1 --no-story --json").record()
