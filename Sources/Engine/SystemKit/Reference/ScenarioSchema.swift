@@ -30,12 +30,14 @@ package enum ScenarioSchema {
   }
 
   /// Allows what depends on another key: real servers need no summary, `settings` supplies roles, and a
-  /// preset supplies phases and lets `false` switch a fault off.
+  /// preset supplies phases and the rate of each fault, and lets `false` switch a fault off.
   private static func relaxed(_ form: ValueForm) -> ValueForm {
     let optional: ValueForm = form.makingOptional("summary").makingOptional("system", "roles")
       .makingOptional("phases").makingOptional("phases", "chaos").makingOptional("phases", "quiet")
     return FaultKind.allCases.reduce(optional) { form, kind in
-      form.changing(["faults", kind.rawValue]) { $0.form = .either($0.form.alternatives + [.flag]) }
+      form.makingOptional("faults", kind.rawValue, "every").changing(["faults", kind.rawValue]) {
+        $0.form = .either($0.form.alternatives + [.flag])
+      }
     }
   }
 
