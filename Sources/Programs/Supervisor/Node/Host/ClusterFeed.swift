@@ -60,7 +60,8 @@ package final class ClusterFeed: Sendable {
     guard let thread = BusyThread.latest, thread.isRestless else { return news }
     let last: Status? = taken.withLock { $0 }
     let start: String = last.map { "\($0.text); " } ?? ""
-    var status: Status = Status(time: last?.time ?? 0, text: "\(start)\(thread.description) is busy")
+    var status: Status = Status(
+      time: last?.time ?? 0, text: "\(start)\(thread.description) is busy")
     status.lines = news?.lines ?? []
     return status
   }
