@@ -120,7 +120,7 @@ package protocol StrikableHosts: Hosts {
   func begin(_ fault: HostFault, at node: NodeID)
   /// Takes back one fault that has begun, whether or not it has struck; the heal does that for all.
   func end(_ fault: HostFault, at node: NodeID)
-  /// Ends the delays of HTTP responses and of late requests, which outlast their faults; returns the nodes that had any.
+  /// Ends the delays of HTTP responses and late requests, which outlast their faults; returns the nodes that had any.
   func releaseResponses() -> [NodeID]
   /// What faults have done since this was asked last: after the calls above, and after a handler with a mark.
   func takeStrikes() -> [HostStrike]

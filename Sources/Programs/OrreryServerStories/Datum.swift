@@ -122,7 +122,7 @@ extension ArraySlice<UInt8> {
 
   /// How many random letters of a value's padding identify it; fewer may match by chance.
   private static let paddingLetters: (least: Int, most: Int) = (3, 16)
-  /// So many bytes before a record's value reach the timestamps of its batch, but not the offset that a broker rewrites.
+  /// So many bytes before a record's value reach its batch's timestamps, but not the offset that a broker sets.
   private static let bytesBeforeValue: Int = 32
 
   /// The index at which some digits form a number of their own: not part of a word, a time, an address or binary data.

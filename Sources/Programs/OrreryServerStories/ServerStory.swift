@@ -54,7 +54,7 @@ struct ServerStory {
   @Boxed private(set) var failure: Failure
   /// All faults of the run, ordered by when they first took effect.
   let impacts: [Impact]
-  /// The requests that a server read after their sender had given up, and that may have changed what the failure is about.
+  /// The requests that a server read after their sender had given up, and that may bear on the failure.
   let lateRequests: [LateRequest]
   /// All faults of the run, with the labels, such as `F1`, that the failure report gives some of them.
   var faults: StoryFaults

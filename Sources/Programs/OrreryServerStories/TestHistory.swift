@@ -49,7 +49,7 @@ struct TestHistory {
       .map { OperationID($0) }
   }
 
-  /// The place of each event of a history that has one on each line; nil if the lines were not written as they happened.
+  /// The place of each event of a history that has one on each line; nil if the lines were buffered.
   private static func places(
     of history: History, byLinesOf bytes: [UInt8], at marks: [HistoryMark]
   ) -> [Place]? {

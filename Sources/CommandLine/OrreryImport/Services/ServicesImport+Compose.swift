@@ -61,7 +61,8 @@ extension ServicesImport {
     unstartedServices.append(service.name)
   }
 
-  /// Leaves out the tests, the dashboards and a needless ZooKeeper, and puts the servers first that wait for no other service.
+  /// Leaves out the tests, the dashboards and a needless ZooKeeper, and puts the servers first that wait for no other
+  /// service.
   private func wanted(among all: [ComposeService], chosen: [String]) -> [ComposeService] {
     let needed: [String] = chosen + all.flatMap(\.dependencies).map(\.name)
     let tests: [String] = all.map(\.name).filter {

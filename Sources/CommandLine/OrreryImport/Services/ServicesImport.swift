@@ -30,8 +30,8 @@ package struct ServicesImport {
   ///
   /// A higher number saves time, but tests fewer different start-ups.
   private static let runsPerBoot: Int = 8
-  /// The simulated time allowed for a container image, RabbitMQ or Kafka to become ready (the option `ready_within`), since
-  /// they can need more than the default.
+  /// The simulated time allowed for a container image, RabbitMQ or Kafka to become ready (the option `ready_within`),
+  /// since they can need more than the default.
   private static let slowStartLimit: String = "120s"
 
   let caller: ImportCaller

@@ -3,7 +3,7 @@ package struct ProductNames: Sendable {
   /// The product's words, such as `acks=1`, for a key with its value, such as `clients.acks: leader`.
   private let words: [String: String]
 
-  /// By the label of a row, such as `lost`, the ways in which the products can show that anomaly and their model cannot.
+  /// By the label of a row, such as `lost`, how the products can show that anomaly and their model cannot.
   let differences: [String: [String]]
 
   package init(_ words: [String: String] = [:], differences: [String: [String]] = [:]) {

@@ -26,7 +26,7 @@ struct ConsumerConduct: Mechanism {
     ]
   }
 
-  /// The observation that a consumer committed its offset, and that the record was then neither stored nor fetched again.
+  /// The observation that a consumer committed its offset for a record that nobody then stored or fetched.
   private func earlyCommit(of record: ConsumedRecord) -> Story.Link? {
     guard let delivery = record.deliveries.last else { return nil }
     let attempt: CapturedMessage? = record.writes.first { $0.delivery === delivery }?.request

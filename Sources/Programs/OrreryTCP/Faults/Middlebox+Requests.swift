@@ -3,7 +3,7 @@ import Determinism
 import OrreryCapture
 import OrreryLinux
 
-/// A request that a middlebox keeps from its server, as a proxy does that has given up on it and forwards it all the same.
+/// A request that a middlebox keeps from its server, like a proxy that gives up on it but still forwards it.
 struct HeldRequest {
   let connection: Connection
   let flow: Flow
