@@ -43,7 +43,8 @@ struct ProductionPreset {
         && !scenario.variations.contains { (path + ".").hasPrefix($0.path + ".") }
     }
     guard case .production = scenario.profile.nemesis else { return [] }
-    // The runs of a boot share their variant, and so leave most of the choice to the nemesis.
+    // The runs of a boot share their variant, and so leave most of the choice to the nemesis. An outage needs a
+    // chaos phase of minutes, which only a variant can set; it is costly, so it gets one boot in eight.
     let sharesBoots: Bool = scenario.runsPerBoot > 1
     let mixes: [FaultMix] =
       sharesBoots

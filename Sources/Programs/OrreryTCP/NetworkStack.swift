@@ -175,11 +175,14 @@ package final class NetworkStack {
     if isOwn(connection.remote) || connection.published != nil { transmit(connection) }
   }
 
+  /// How often a segment is cut short, so that a program meets partial reads without paying for many more segments.
+  private static let splitChance: Ratio = .percent(5)
+
   private func transmit(_ connection: Connection) {
     var segments: [Segment] = []
     let isSplit: Bool = !isOwn(connection.remote) && connection.published == nil
     connection.transmit(at: now, into: &segments) { count in
-      guard isSplit, count > 1, case let draw = draw(), draw.happens(.percent(5)) else {
+      guard isSplit, count > 1, case let draw = draw(), draw.happens(Self.splitChance) else {
         return count
       }
       return 1 + Int(draw.purpose(1).below(UInt64(count - 1)))

@@ -56,6 +56,8 @@ package struct ObservedWorkload: Sendable {
   }
 
   /// How long the run goes on after the deadline.
+  ///
+  /// It spans several periods, so that one late report or firing is not taken for a lasting silence.
   package var finalWatch: Nanoseconds {
     name == .election ? overlap + every * 6 : max(every * 5, .seconds(30))
   }

@@ -13,6 +13,10 @@ package struct ValueSizes: Sendable {
   ]
 
   private static let tiny: Int = 32
+  /// The filler that a run may write in all, since bytes cost CPU time.
+  private static let usualBudget: Int = 4 << 20
+  /// The same where one HTTP response has to list all values.
+  private static let crampedBudget: Int = 256 << 10
   /// A run draws one of these as the most that its usual values exceed the lower bound by.
   private static let ceilings: [Int] = [tiny, 512, 2_048, 4_096, 4_096, 8_192, 12_288]
 
@@ -31,7 +35,7 @@ package struct ValueSizes: Sendable {
       && options.http.map { $0.padsHead || options.workload.hasFinalPhase } == true
     // A driver that has not asked for the field may reject it.
     bounds = options.valueBytes ?? 0...(options.http == nil ? 0 : isCramped ? 2_048 : 2 << 20)
-    budget = isCramped ? 256 << 10 : max(4 << 20, 2 * bounds.upperBound)
+    budget = isCramped ? Self.crampedBudget : max(Self.usualBudget, 2 * bounds.upperBound)
     hasHugeValues = draw.happens(.percent(15))
     ceiling = hasHugeValues ? 1_024 : draw.purpose(1).element(of: Self.ceilings) ?? Self.tiny
   }

@@ -3,6 +3,7 @@ import ProtocolKit
 
 /// After the heal, the changes of members that have not succeeded are repeated, as their operator would.
 extension Cluster {
+  /// The gaps double, so the repeats span about eight seconds, which outlasts an election.
   private static let mostRepeats: Int = 6
   private static let firstGap: Int64 = 250_000_000
 

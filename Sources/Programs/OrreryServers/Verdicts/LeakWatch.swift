@@ -23,6 +23,7 @@ final class LeakWatch {
     }
   }
 
+  /// The least time between two samples, since a sample visits every descriptor of the node.
   private static let interval: Int64 = 500_000_000
   /// A thread that sleeps between its retries needs so long to see that the faults are over.
   private static let settling: Int64 = 5_000_000_000

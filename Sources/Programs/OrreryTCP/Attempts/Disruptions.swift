@@ -1,5 +1,6 @@
 /// The faults as a node has felt them: broken connections, failed lookups and HTTP errors, grouped in time.
 package struct Disruptions: Sendable {
+  /// Failures that are closer together count once, since one fault breaks several connections.
   private static let leastGap: Int64 = 500_000_000
   private static let mostPeers: Int = 16
 

@@ -23,6 +23,7 @@ final class Pacer {
   init?(_ pacing: WorkloadOptions.Pacing, seed: UInt64, chaos: Nanoseconds, serverCount: Int) {
     switch pacing {
     case .steady: return nil
+    // Half a minute outlasts the usual timeouts and backoffs of client libraries.
     case .tapering: (burst, steadyTime, longestGap) = (2, .seconds(30), .seconds(20))
     case .bursts:
       // An operation costs less where it is not replicated.
