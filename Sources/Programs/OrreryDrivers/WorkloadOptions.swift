@@ -72,6 +72,8 @@ package struct WorkloadOptions: ValidatedConfiguration {
   var maxWritesPerKey: Int = 16
   /// Whether a stale read of `set` is a violation.
   var isLinearizable: Bool = false
+  /// Whether the drivers of `lin-kv` get `cas` requests.
+  var hasCompareAndSet: Bool = true
   /// The bounds of `padding`, if the scenario gives them.
   var valueBytes: ClosedRange<Int>?
   private(set) var isOfDrivers: Bool = false
@@ -116,6 +118,8 @@ package struct WorkloadOptions: ValidatedConfiguration {
   package var interval: Nanoseconds? { rate == 0 ? nil : per / Int64(rate) }
 
   /// How long after the heal clients must go on, so that some jobs are held to `max_wait`.
+  ///
+  /// That is the deadline and about ten more submissions, for which a slow rate gets at most a minute.
   package var probingTime: Nanoseconds {
     maxWait == nil ? .zero : deadline + min(interval ?? .zero, .seconds(6)) * 10
   }
@@ -136,7 +140,8 @@ package struct WorkloadOptions: ValidatedConfiguration {
     switch workload {
     case .register where isOfDrivers:
       DriverRegisterWorkload(
-        nodeCount: nodeCount, workerCount: count, compares: http?.hasCompareAndSet ?? true)
+        nodeCount: nodeCount, workerCount: count,
+        compares: hasCompareAndSet && http?.hasCompareAndSet != false)
     case .echo: EchoWorkload()
     case .uniqueIDs: UniqueIDWorkload()
     case .broadcast: SetWorkload.broadcast
@@ -182,6 +187,11 @@ package struct WorkloadOptions: ValidatedConfiguration {
     ]
   }
 
+  /// The keys that only the drivers of real servers have.
+  package static func knownToDrivers(of workload: Name) -> [ConfigurationOption<WorkloadOptions>] {
+    [ValueSizes.option] + (workload == .register ? [.flag("cas", \.hasCompareAndSet)] : [])
+  }
+
   /// A positive span that a run can last.
   private static func span(
     _ name: String, _ path: any WritableKeyPath<WorkloadOptions, Nanoseconds> & Sendable
@@ -200,9 +210,13 @@ package struct WorkloadOptions: ValidatedConfiguration {
     [
       ConfigurationOption("work") { (value, options) throws(ScenarioError) in
         options.work = try value.duration()
+      } written: {
+        .duration($0.work)
       },
       ConfigurationOption("delay") { (value, options) throws(ScenarioError) in
         options.delay = try value.duration()
+      } written: {
+        .duration($0.delay)
       },
       Self.span("deadline", \.deadline),
       ConfigurationOption("max_wait") { (value, options) throws(ScenarioError) in

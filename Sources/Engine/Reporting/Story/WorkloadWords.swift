@@ -39,7 +39,7 @@ struct WorkloadWords {
     "isolation":
       "No execution at the required isolation level gives these transactions their results.",
     "stats":
-      "A system in which a kind of operation never succeeds keeps its other promises only vacuously.",
+      "Each kind of operation must succeed at least once, or the other checks have not tested it.",
     "ok-fraction":
       "The scenario's availability asks that a larger share of the operations succeed.",
   ]

@@ -38,7 +38,7 @@ extension WorkloadOptions {
   ) -> [HistoryJudge] {
     let reader = workload.hasFinalPhase && workload != .kafka ? amend : nil
     let judge = reader.map { workloadJudge.amending($0) } ?? workloadJudge
-    return [judge, Self.stats] + (availability.map { [okFraction(atLeast: $0)] } ?? [])
+    return [judge, stats] + (availability.map { [okFraction(atLeast: $0)] } ?? [])
       + (workload == .queue ? [.queueDuplicates] : []) + (workload == .jobs ? [.jobDuplicates] : [])
   }
 
@@ -137,8 +137,9 @@ extension WorkloadOptions {
   }
 
   /// A few tries may all fail at a correct node, above all those of `cas`; that leaves the run undecided.
-  private static var stats: HistoryJudge {
-    HistoryJudge(System.Judge.stats.name, needsWholeRun: true) { history in
+  private var stats: HistoryJudge {
+    let advice: String = isOfDrivers ? "; if the server has none, set clients.cas to false" : ""
+    return HistoryJudge(System.Judge.stats.name, needsWholeRun: true) { history in
       var kinds: SortedMap<String, (tries: Int, hasSucceeded: Bool)> = SortedMap()
       // Only one client drains, and its server may be gone; `total-queue` is undecided then.
       for operation in history.operations
@@ -159,7 +160,7 @@ extension WorkloadOptions {
       let first: Int? = history.operations.firstIndex { $0.invocation.function == never[0].key }
       let anomaly = Anomaly(
         "never-succeeds", operations: first.map { [OperationID($0)] } ?? [],
-        text: "\(text) in \(tries) tries")
+        text: "\(text) in \(tries) tries" + (never.map(\.key) == ["cas"] ? advice : ""))
       return Assessment(.invalid, anomalies: [anomaly])
     }
   }

@@ -37,6 +37,8 @@ package struct TopicOptions: Sendable {
       .integer("max_txn_length", \.maxTransactionLength, in: 1...1_000),
       ConfigurationOption("work") { (value, options) throws(ScenarioError) in
         options.work = try value.duration()
+      } written: {
+        .duration($0.work)
       },
     ]
   }

@@ -233,7 +233,9 @@ struct ServerOptions: Sendable {
     workload name: StrictValue, in section: inout StrictObject, mappedBy http: StrictValue?
   ) throws(ScenarioError) {
     var options = WorkloadOptions(ofDrivers: try name.choice(of: "workload"))
-    let known = WorkloadOptions.known(to: options.workload) + [ValueSizes.option]
+    let known =
+      WorkloadOptions.known(to: options.workload)
+      + WorkloadOptions.knownToDrivers(of: options.workload)
     try section.read(known.filter { !["recovery", "topology"].contains($0.name) }, into: &options)
     if let http { options.http = try HTTPMapping(http, for: options) }
     options.heal = chaos
