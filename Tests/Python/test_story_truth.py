@@ -246,7 +246,7 @@ for name, then in {"worker stops polling": "0",
 
 # A server and its files.
 
-def files(name, work, *script, fails_if="True", error="the data is corrupt"):
+def files(name, work, *script, fails_if="True", error="the data is corrupt", options=()):
     """`fails_if` decides at each restart."""
     server = f"""import contextlib, os, time
 if os.path.exists("table"):
@@ -259,7 +259,7 @@ time.sleep(1)
 {work}
 time.sleep(999)
 """
-    define(name, {"store": server}, IDLE, *script or [POWER_LOSS], chaos=5)
+    define(name, {"store": server}, IDLE, *script or [POWER_LOSS], chaos=5, options=options)
 
 
 WRITE, REMOVE = 'open("table", "r+").write("new" * 4)', 'os.remove("journal"), os.fsync(os.open(".", 0))'
@@ -272,6 +272,14 @@ files("a write follows a removal", f"{REMOVE}, {WRITE}", fails_if=IS_OLD)
 for name, file in ("the error names the damaged file", "table"), ("the error names another file", "journal"):
     files(name, WRITE, fault("power-loss", "store", length="100ms"), fault("crash", "store", "3s"),
           fails_if=IS_OLD + ' and (os.path.exists("again") or open("again", "w").close())', error=f"{file} is corrupt")
+# The new table is synced and renamed, and then appended to, while the next copy is begun.
+REPLACE = """
+def put(name, text):
+    file = os.open(name, os.O_CREAT | os.O_WRONLY | os.O_APPEND)
+    return os.write(file, text) and file
+os.fsync(put("copy", b"new")), os.rename("copy", "table"), {}, put("copy", b"next")"""
+for name, more in ("a rename is undone after a synced write", 'os.fsync(put("table", b"new"))'), ("a rename is undone", 0):
+    files(name, REPLACE.format(more), fails_if=IS_OLD, options={"names": "strict"})
 files("a rollback is not synced", UNDO, fails_if='"new" in table')
 files("a rollback is synced", UNDO + ", os.sync()")
 files("a full disk cuts a write short", 'with contextlib.suppress(OSError): open("table", "ab", 0).write(bytes(9000))',
@@ -354,6 +362,16 @@ def perform(request):
 connect(), serve(perform)
 """)
 
+
+for name, verb in ("client repeats a transaction", "INSERT"), ("client goes on with another transaction", "SELECT"):
+    define(name, {"store": STORE}, ASK + f"""
+def transaction(verb, value):
+    ask("BEGIN", ""), ask(verb, "transfers", value), ask("COMMIT", "")
+connect(), time.sleep(2.5)
+if fails(transaction, "INSERT", "id-1"):
+    connect(), transaction("{verb}", "id-2")
+    assert False
+""", lost_reply("COMMIT"))
 
 SHORT_PAUSE = fault("pause", "store", length="700ms")
 REFUSAL = fault("connection-limit", "store", length="700ms", error="refused")
@@ -552,7 +570,8 @@ CLAIMS = [
     ("undoes unsynced changes to", "a removal overtakes a write", "a write is synced before a removal"),
     ("fails operations on", "a full disk cuts a write short", "a full disk has room for an overwrite"),
     ("was not synced before the", "a removal overtakes a write", "a write is synced before a removal",
-     "a write follows a removal"),
+     "a write follows a removal", "a rename is undone after a synced write"),
+    ("lacks what was written to it afterwards", "a rename is undone after a synced write", "a rename is undone"),
     ("undoes no change to a file", "a write is synced before a removal", "a removal overtakes a write",
      "a wipe removes the files"),
     # LateRequest
@@ -576,6 +595,8 @@ CLAIMS = [
     ("retries a request, and ", "shop charges for each try", "shop charges once"),
     ("so it arrives twice", "driver retries what has arrived", "driver retries what never arrived"),
     ("but with other content", "driver retries without the value", "driver retries what has arrived"),
+    ("has read the commit of the first", "client repeats a transaction", "client goes on with another transaction"),
+    ("retries a request, although", "driver retries what has arrived", "client goes on with another transaction"),
     # SharedFiles
     ("when its NFS lease expires", "a holder writes after its lease", "a holder is paused within its lease",
      "a holder locks again before it writes"),

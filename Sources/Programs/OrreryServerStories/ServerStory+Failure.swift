@@ -94,7 +94,7 @@ extension ServerStory {
     return [
       (
         span.upperBound,
-        "\(NodeID(node)) ran \(test.name) since \(time(span.lowerBound)), which \(ending)"
+        "The test \(test.name), which began on \(NodeID(node)) at \(time(span.lowerBound)), \(ending)"
       )
     ] + requests
   }

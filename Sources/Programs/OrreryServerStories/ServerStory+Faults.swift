@@ -110,7 +110,8 @@ extension ServerStory {
       (unrelated, "could not be linked to the failure"), (idle, "struck nothing"),
     ].filter { $0.0 > 0 }.map { "\(StoryWords.count($0, noun: "fault")) that \($1)" }
     let origin: String =
-      "This story tells the rerun with that fault alone, whose times may differ from the seed's logs."
+      "This story tells the rerun with that fault alone, whose times, keys and values may differ from those "
+      + "of the original run."
     let rest: [String] =
       isOfRerun ? [origin] : counts.isEmpty ? [] : ["Not shown: \(Sentence.list(counts))."]
     return Story.Cause(
@@ -147,7 +148,7 @@ extension ServerStory {
     let head: String = "\(title(first.impact)) is needed"
     guard check?.isEnoughAlone != true else {
       return [
-        "\(head), and enough: the violation shows with it alone, and not with only those before it."
+        "\(head), and enough: the violation shows with it alone, and not if the faults stop before it."
       ]
     }
     let proof: String =

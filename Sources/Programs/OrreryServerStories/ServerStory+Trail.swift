@@ -110,11 +110,14 @@ extension ServerStory {
     trail.writes.flatMap { node, write, _ -> [Step] in
       let loss = run.capture.disk(of: node).powerLosses.first { write.moment < $0.moment }
       guard let (moment, items) = loss, span.contains(moment) else { return [] }
-      return items.filter { $0.files.contains(write.file.name) }.map { item in
-        let ofName: String =
-          "That undoes \(item.text) on \(NodeID(node)), since its directory was not synced"
-        return (moment, item.isOfMetadata ? ofName : "In all, \(NodeID(node)) loses \(item.text)")
+      let own: [CapturedDisk.LostChange] = items.filter { $0.files.contains(write.file.name) }
+      let names: [String] = own.filter(\.isOfMetadata).map(\.text)
+      let ofNames: String =
+        "That undoes \(Sentence.list(names)) on \(NodeID(node)), since its directory was not synced"
+      let ofContents: [String] = own.filter { !$0.isOfMetadata }.map {
+        "In all, \(NodeID(node)) loses \($0.text)"
       }
+      return (ofContents + (names.isEmpty ? [] : [ofNames])).map { (moment, $0) }
     }
   }
 

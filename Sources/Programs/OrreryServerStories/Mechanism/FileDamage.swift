@@ -162,7 +162,8 @@ struct FileDamage: Mechanism {
     let action: String = loss == nil ? "fails operations on" : "undoes unsynced changes to"
     return link(
       "\(title(of: impact)) \(action) \(Sentence.list(Array(names.prefix(Self.mostExamples)))). "
-        + (reordering(in: all[first...last]) ?? "") + "Around that time, \(node)",
+        + (strandedWrites(in: all[first...last]) ?? "") + (reordering(in: all[first...last]) ?? "")
+        + "Around that time, \(node)",
       events: events + landmarks(of: damage.node, among: events))
   }
 
@@ -180,14 +181,27 @@ struct FileDamage: Mechanism {
     }
   }
 
+  /// A sentence which says that the writes after an undone rename are no longer found under the new name; nil if
+  /// there were none.
+  private func strandedWrites(in operations: ArraySlice<Operation>) -> String? {
+    guard let rename = operations.first, case .rename = rename.kind, rename.loss != nil,
+      operations.contains(where: { $0.name == rename.name && $0.range != nil })
+    else { return nil }
+    return
+      "Without the rename, \(rename.name) lacks what was written to it afterwards, even if that was synced. "
+  }
+
   /// A sentence which says that a later change to another file survived although an earlier one was lost; nil if none
   /// did.
   private func reordering(in operations: ArraySlice<Operation>) -> String? {
     guard let lost = operations.first, lost.loss != nil,
       !operations.contains(where: { $0.kind == .failedSync(dropsPages: true) })
     else { return nil }
+    // A write does not survive in a file whose creation is undone.
+    let vanished: [String] = operations.filter { $0.kind == .create && $0.loss != nil }.map(\.name)
     let kept: [Operation] = operations.filter {
-      $0.loss == nil && $0.noun != nil && !$0.isScratch && ($0.name != lost.name || $0.range == nil)
+      $0.loss == nil && $0.noun != nil && !$0.isScratch && !vanished.contains($0.name)
+        && ($0.name != lost.name || $0.range == nil)
     }
     guard let later = (kept.first { $0.range == nil } ?? kept.first)?.noun, let noun = lost.noun
     else { return nil }

@@ -12,6 +12,8 @@ struct RequestMishaps: Mechanism {
   private static let recentRequests: Int = 16
   /// How many requests to other servers the failure report lists for a server that handled a client's retried request.
   private static let mostWork: Int = 6
+  /// How many of the last statements of a repeated transaction the report lists, with its commit.
+  private static let mostStatements: Int = 4
 
   let story: ServerStory
 
@@ -112,6 +114,30 @@ struct RequestMishaps: Mechanism {
     }.prefix(Self.mostWork).map { ($0.sent, story.words(for: $0)) }
   }
 
+  /// The requests of the transaction that a commit ends, without its bounds.
+  private func statements(before commit: CapturedMessage) -> [CapturedMessage] {
+    run.requests[commit.sender].filter { $0.flow == commit.flow && $0.sent < commit.sent }
+      .reversed().prefix { !$0.beginsTransaction && !$0.isCommit }.reversed()
+  }
+
+  /// The observation that a client ran a transaction again whose commit the server had read; nil if the statements of
+  /// the second transaction are of other kinds.
+  private func repeatedTransaction(endedBy first: CapturedMessage, and second: CapturedMessage)
+    -> Story.Link?
+  {
+    let (old, new): ([CapturedMessage], [CapturedMessage]) = (
+      statements(before: first), statements(before: second)
+    )
+    guard !old.isEmpty, old.map(\.shape) == new.map(\.shape) else { return nil }
+    let shown: [CapturedMessage] = [old + [first], new + [second]].flatMap {
+      Array($0.suffix(Self.mostStatements))
+    }
+    return link(
+      "\(NodeID(first.sender)) sends the same kinds of statement in a new transaction, although "
+        + "\(NodeID(first.recipient)) has read the commit of the first",
+      events: shown.map { ($0.sent, $0.exchange(to: QuoteLength.full)) })
+  }
+
   /// The observation that a client resent a request although the server had read it, or resent it with other content.
   private var retry: Story.Link? {
     let sets: [[CapturedMessage]] =
@@ -124,6 +150,11 @@ struct RequestMishaps: Mechanism {
       {
         let isSame: Bool = first.bytes == second.bytes || first.text == second.text
         guard !isSame || first.received != nil && first.reply?.isError != true else { continue }
+        if first.isCommit {
+          // All commits look alike, so only the statements before them can show a retry.
+          guard let link = repeatedTransaction(endedBy: first, and: second) else { continue }
+          return link
+        }
         let verdict: String =
           isSame
           ? "although \(NodeID(first.recipient)) has read it, so it arrives twice"
