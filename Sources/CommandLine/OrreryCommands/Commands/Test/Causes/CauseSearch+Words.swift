@@ -20,7 +20,7 @@ extension CauseSearch {
     guard lab.reruns.isExhausted else {
       return whole.described("unknown; a rerun did not fail", as: [])
     }
-    let reason: String = "; the time for reruns was over"
+    let reason: String = "; the time for reruns was over (a longer --for allows more)"
     if needsStalls {
       return whole.described("stalls that were not narrowed down" + reason, as: [Self.stallKind])
     }

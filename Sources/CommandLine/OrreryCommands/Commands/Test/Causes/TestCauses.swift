@@ -20,6 +20,8 @@ final class TestCauses {
   private static let largestShare: Double = 0.5
   /// Without `--for`, causes get as much time as the runs took, and at least so many seconds.
   private static let leastSeconds: TimeInterval = 60
+  /// If their usual reruns take longer than that, they get up to so many seconds.
+  private static let mostSecondsForReruns: TimeInterval = 600
 
   private let draws: MachineDraws
   private let jobs: Int
@@ -75,12 +77,24 @@ final class TestCauses {
 
   /// How many of the seconds of `--for` the causes of the failures so far will take.
   func reserve(for result: CampaignResult, of seconds: TimeInterval) -> TimeInterval {
-    let perRun: TimeInterval =
-      Date().timeIntervalSince(began) * Double(jobs) / Double(max(1, result.runs))
     let count: Int = result.groups.count {
       $0.count < result.runs || $0.example.subject?.test?.verdict != nil
     }
-    return min(Double(count) * Self.usualReruns * perRun, seconds * Self.largestShare)
+    return min(usualSeconds(forCauses: count, after: result), seconds * Self.largestShare)
+  }
+
+  /// How long the reruns for some causes usually take, at the speed of the runs so far.
+  private func usualSeconds(forCauses count: Int, after result: CampaignResult) -> TimeInterval {
+    let perRun: TimeInterval =
+      Date().timeIntervalSince(began) * Double(jobs) / Double(max(1, result.runs))
+    return Double(count) * Self.usualReruns * perRun
+  }
+
+  /// The time that causes get without `--for`.
+  private func defaultSeconds(forCauses count: Int, after result: CampaignResult) -> TimeInterval {
+    max(
+      Self.leastSeconds, Date().timeIntervalSince(began),
+      min(usualSeconds(forCauses: count, after: result), Self.mostSecondsForReruns))
   }
 
   /// Finds the causes of the failures in a result; the time goes first to those that fail the command.
@@ -101,7 +115,7 @@ final class TestCauses {
     }
     guard !lab.reruns.isExhausted else { return [] }
     lab.reruns.deadline =
-      file.limits.deadline ?? Date() + max(Self.leastSeconds, Date().timeIntervalSince(began))
+      file.limits.deadline ?? Date() + defaultSeconds(forCauses: groups.count, after: result)
     // The first failure gets its whole cause, and then each gets a rough one, in case the time runs out.
     for (index, (group, trials)) in starts.filter({ !$0.trials.isEmpty }).enumerated() {
       _ = search(for: group, from: trials, allowing: index == 0 ? .max : Self.roughReruns, in: lab)
