@@ -14,6 +14,21 @@ for number, line in enumerate(sys.stdin):
     body = {"type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"], "id": number}
     print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
 """
+REGISTER = """
+import json, sys
+values = {}
+for line in sys.stdin:
+    message = json.loads(line)
+    request = message["body"]
+    body = {"type": request["type"] + "_ok", "in_reply_to": request["msg_id"]}
+    if request["type"] == "write":
+        values[request["key"]] = request["value"]
+    elif request["type"] == "read":
+        body["value"] = values.get(request["key"])
+    elif request["type"] == "cas":
+        body.update(type="error", code=10)
+    print(json.dumps({"src": message["dest"], "dest": message["src"], "body": body}), flush=True)
+"""
 
 
 def scenario(lab, server=None, runs_per_boot=1, **more):
@@ -76,7 +91,35 @@ def test_a_workload_that_was_never_drawn_is_named_with_its_checker(lab):
     scenario(lab, clients=clients[0], varies={"clients": clients})
     text = lab.orrery(f"{FUZZ} --seed 2 --runs 1 --jobs 1")
     assert "never drawn for clients: workload=lin-kv so these checkers never ran: linearizable" in text
-    assert "reached client operations" in text and "per CPU-min client operations" in text
+    assert "reached client operations" in text and "per CPU-min" not in text
+    assert "per CPU-min client operations" in lab.orrery(f"{FUZZ} --seed 2 --runs 1 --jobs 1 --verbose")
+
+
+def test_what_was_not_tested_waits_for_verbose_unless_the_campaign_can_pass(lab):
+    scenario(lab, faults=CRASH, varies=LETTERS,
+             clients={"count": 1, "command": ["/bin/sh", "-c", "/bin/sleep 4; exit 1"], "env": {"A": "a", "B": "x"}})
+    line = f"{FUZZ} --seed 1 --runs 1 --jobs 1"
+    rows = ["never drawn for", "reached restarts", "by role", "distinct behaviour"]
+    for options, code, shown in ("", 1, []), (" --fail-on none", 0, rows[:2]), (" --verbose", 1, rows):
+        text = lab.orrery(line + options, code)
+        assert [row for row in rows if row in text] == shown, text
+
+
+@pytest.mark.parametrize("names", ["ext4", "strict"])
+def test_a_pass_under_power_losses_says_what_ext4_hides(lab, names):
+    server = {"command": ["/bin/sh", "-c", "echo data >file; exec /bin/sleep 999"]}
+    scenario(lab, server, faults={"script": [{**CRASH["script"][0], "do": "power-loss"}]})
+    text = lab.orrery(f"{FUZZ} --seed 1 --runs 1 --jobs 1".replace("s.json5", f"s.json5?system.options.names={names}"))
+    assert ("set system.options.names to strict" in text) == (names == "ext4"), text
+
+
+def test_a_register_without_compare_and_set(lab):
+    lab.write("driver.py", REGISTER)
+    clients = {"count": 1, "workload": "lin-kv", "rate": 50, "command": ["/usr/bin/python3", "-S", "driver.py"]}
+    scenario(lab, clients=clients)
+    assert "if the server has none, set clients.cas to false" in lab.orrery(f"{FUZZ} --seed 1 --runs 1 --jobs 1", 1)
+    scenario(lab, clients={**clients, "cas": False})
+    assert "none in 1 run (checked by linearizable)" in lab.orrery(f"{FUZZ} --seed 1 --runs 1 --jobs 1")
 
 
 def test_the_seed_decides_which_value_a_campaign_begins_with(lab):
@@ -108,4 +151,4 @@ def test_a_pass_names_the_faults_of_a_preset_that_had_no_effect(lab):
     reached, idle = summary["reached"], summary["untested"][0]["faults"]
     assert {"power-loss", "torn-write", "fsync-error"} <= set(idle) and "full-disk" not in idle
     assert reached["combinations"] == sum(count for name, count in reached.items() if name.startswith("combination "))
-    assert "faults of the preset without effect: " + idle[0] in lab.orrery("merge r")
+    assert "kinds of fault that have not hit anything: " + idle[0] in lab.orrery("merge r")

@@ -49,7 +49,9 @@ struct DataSummaryTests {
   ) {
     #expect(
       lines(of: results.map { outcome([DataAnswer(.lost, is: $0)]) })
-        == ["lost: \(words)", "duplicated, reordered, stale: no separate check"])
+        == [
+          "lost: \(words)", "duplicated, reordered, stale: no separate check; see the properties",
+        ])
   }
 
   /// Release 0.5.0 stored no text without the setting.

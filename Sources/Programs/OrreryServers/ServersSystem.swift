@@ -97,4 +97,7 @@ extension Scenario {
   package var preemptsServers: Bool {
     (try? ServerOptions(of: self))?.plan.breakpoints.preempts == true
   }
+
+  /// Whether the disks of its real servers make names durable as early as ext4 does.
+  package var simulatesExt4: Bool { (try? ServerOptions(of: self))?.plan.isExt4 == true }
 }

@@ -137,7 +137,7 @@ import Testing
     )
     .orrery("fuzz s.json5 --allow-scenario --seeds 1..30 --jobs 1")
     #expect(result.code == 1 && result.output.contains("cluster-starts"), "\(result.output)")
-    #expect(result.errors.contains("all of its runs are made"), "\(result.errors)")
+    #expect(result.errors.contains("all runs have ended"), "\(result.errors)")
   }
 
   @Test(arguments: ["run", "replay"])

@@ -62,7 +62,7 @@ extension CommandSpecification {
         .shrink, "DURATION", .duration,
         help: "Shrink each finding for up to this long, then explain it."),
       .flag(.canary, help: "First enable each known bug, and abort if one is not found."),
-      .everyProperty, .forRunner,
+      .everyProperty, .everyRow, .forRunner,
     ] + storyOptions,
     example: "\(Program.name) fuzz raft/swarm --runs 200 --seed 7")
 
@@ -83,7 +83,7 @@ extension CommandSpecification {
       .value(.junit, "FILE", .text, help: "Also write a JUnit XML report."),
       .value(.sarif, "FILE", .text, help: "Also write a SARIF report for code scanning."),
       .page(help: "Also write an HTML report."),
-      .everyProperty,
+      .everyProperty, .everyRow,
     ],
     example: "\(Program.name) merge part-1.jsonl part-2.jsonl")
 
@@ -165,6 +165,8 @@ extension OptionSpecification {
   /// What the verbs with a summary understand.
   static let everyProperty: OptionSpecification = .flag(
     .properties, help: "List every property, and the faults of each role.")
+  static let everyRow: OptionSpecification = .flag(
+    .verbose, help: "Also show the summary's rows on coverage and on what was not tested.")
   static let forRunner: OptionSpecification = .value(
     .runner, "COMMAND", .text,
     help: "Print JSON with the terminal's text, for a test runner that replays by COMMAND SEED.")

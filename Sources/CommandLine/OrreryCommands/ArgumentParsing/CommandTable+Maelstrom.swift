@@ -23,7 +23,7 @@ extension CommandSpecification {
         .output, letter: "o", "FILE", .text,
         help: "Only write the test as a scenario; - for stdout."),
       .flag(.realTime, help: "Run the nodes in real time, without supervision or replay."),
-      .everyProperty,
+      .everyProperty, .everyRow,
       .flag(.logStderr, help: "Print what the nodes write to stderr."),
       .flag(.logNetSend, help: "Print each message as it is sent."),
       .flag(.logNetRecv, help: "Print each message as it is received."),

@@ -23,6 +23,7 @@ extension CommandSpecification {
         .seedFrom, "TEXT", .text, help: "Derive the first seed from a text, such as a commit hash."),
       .value(.replay, "SEED", .seed, help: "Repeat one run, with its output and its story."),
       .value(.test, "NAME", .text, help: "With --replay, tell the story of this test."),
+      .flag(.verbose, help: "With --replay, also print what the servers log while they start."),
       .value(
         .date, "DATE", .text,
         help: "Start the clock on this day (default: the day after the newest file here)."),

@@ -153,7 +153,7 @@ extension OptionName<String> {
 enum FlagName: String, Sendable {
   case log, record, canary, check, explain, scale, save, markdown, resume, all
   case noWaivers = "no-waivers"
-  case keep, follow, balance, properties, operations
+  case keep, follow, balance, properties, verbose, operations
   case allowScenario = "allow-scenario"
   case requireServers = "require-servers"
   case coverage

@@ -35,7 +35,7 @@ struct LabelledText {
   /// Writes the faults of each role, several roles to a line; of a long list only the totals.
   ///
   /// The row above counts effects, so where a fault `mayMiss`, this one says that it counts injections.
-  func write(_ roles: RoleFaultReport, mayMiss: Bool) {
+  func write(hitsOf roles: RoleFaultReport, mayMiss: Bool) {
     let all: [String] = roles.hitLines
     let items: [String] = all.dropLast().map { $0 + ";" } + all.suffix(1)
     let words: [String] = items.flatMap { TextLayout.wrap($0, width: width) }
@@ -47,6 +47,10 @@ struct LabelledText {
       shown += TextLayout.wrap(words: [last, "(injected, with or without effect)"], width: width)
     }
     write("by role", lines: shown)
+  }
+
+  /// Writes which faults can never hit which roles.
+  func write(exemptionsOf roles: RoleFaultReport) {
     write("exempt", sentences: TextLayout.first(12, of: roles.exemptionLines))
   }
 
@@ -55,11 +59,6 @@ struct LabelledText {
       TextLayout.wrap(item.text, width: width) + (item.replay.map { [$0] } ?? [])
     }
     write("warning", lines: lines, style: .caution)
-  }
-
-  func write(_ reach: ReachReport) {
-    write("reached", lines: TextLayout.wrap(items: reach.totals, width: width))
-    write("per CPU-min", lines: TextLayout.wrap(items: reach.rates, width: width))
   }
 
   /// Writes the answers, without the commands that a finding below them has.

@@ -10,10 +10,14 @@ struct Presentation {
   var storyWidth: Int?
   /// Whether a summary lists every property by name, as `--properties` asks.
   var listsEveryProperty: Bool
+  /// Whether the output includes what the verdict does not depend on, as `--verbose` asks.
+  var isVerbose: Bool
   /// Whether every event of a run is printed, as `--log` asks.
   var printsEvents: Bool
   /// Whether the logs of real servers are printed while they run, as `--follow` asks.
   var followsLogs: Bool
+  /// Whether that includes what servers log while they start, which can be thousands of lines.
+  var followsServerBoot: Bool = true
 
   /// Reads the choices from a command line.
   ///
@@ -23,6 +27,7 @@ struct Presentation {
     drawsDiagrams = !arguments.isGiven(.noDiagram)
     storyWidth = arguments[ifDeclared: .width]
     listsEveryProperty = arguments.isGiven(.properties)
+    isVerbose = arguments.isGiven(.verbose)
     printsEvents = arguments.isGiven(.log)
     followsLogs = arguments.isGiven(.follow)
   }

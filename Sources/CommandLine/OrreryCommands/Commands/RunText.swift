@@ -74,7 +74,9 @@ struct RunText {
     let hits = outcome.faults.sorted { $0.name < $1.name }.filter { $0.count > 0 }
     let faults = hits.map { "\($0.name) \(TextLayout.grouped($0.count))" }
     line("faults", items: faults.isEmpty ? ["none took effect"] : faults)
-    rows.write(RoleFaultReport(outcome, reach: reach), mayMiss: runsServers || faults.isEmpty)
+    let roles: RoleFaultReport = RoleFaultReport(outcome, reach: reach)
+    rows.write(hitsOf: roles, mayMiss: runsServers || faults.isEmpty)
+    rows.write(exemptionsOf: roles)
     let counts = outcome.operations
     let operations: [String] = [
       "\(counts.ok) ok", "\(counts.fail) fail", "\(counts.info) info",

@@ -70,8 +70,9 @@ struct NewCommand {
     context.hint(
       """
 
-      Next: install what \(name)/README.md lists, then
-            \(Program.name) fuzz \(name)/\(first) --allow-scenario --for 5m --max-failures 1
+      Next: \(name)/README.md says which programs you need. Then run:
+        cd \(name)
+        \(Program.name) fuzz \(first) --allow-scenario --for 5m --max-failures 1
       """)
     return .clean
   }

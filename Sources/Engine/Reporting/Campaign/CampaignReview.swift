@@ -1,5 +1,6 @@
 public import Exploration
 package import ProtocolKit
+import Simulation
 import Terminal
 
 /// The result of a campaign with all else that decides its exit code, so that every report agrees with that.
@@ -33,6 +34,8 @@ public struct CampaignReview {
   package var coverage: CoverageReport?
   /// Whether some real servers ran without `preemption`.
   package var skipsRaces: Bool = false
+  /// Whether the disks of some real servers behaved like ext4, and not like the stricter model.
+  package var reliesOnExt4: Bool = false
   /// A sentence for each scenario whose runs shared few boots.
   package var bootShortages: [String] = []
   /// How many runs of each scenario draw all values of its `varies`.
@@ -64,7 +67,13 @@ public struct CampaignReview {
     guard result.groups.isEmpty else { return untested }
     let races: String =
       "races between system calls were not explored; set system.options.preemption to full"
-    return untested + (skipsRaces ? [races] : []) + bootShortages
+    let names: String =
+      "ext4 often hides a missing fsync of a directory; set system.options.names to strict"
+    let hasLostPower: Bool = result.faults.contains {
+      $0.name == FaultEvidence.Effect.powerLosses.name && $0.count > 0
+    }
+    return untested + (reliesOnExt4 && hasLostPower ? [names] : []) + (skipsRaces ? [races] : [])
+      + bootShortages
   }
 
   /// The expected findings that did not come within their runs.

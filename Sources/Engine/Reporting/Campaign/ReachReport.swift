@@ -125,7 +125,7 @@ package struct ReachReport {
         naming: names.map { String($0.dropFirst(prefix.count)) }
       )
     }
-    return line("faults of the preset without effect", naming: gaps.faults)
+    return line("kinds of fault that have not hit anything", naming: gaps.faults)
       + line("never reached", naming: rest) + groups
   }
 

@@ -93,7 +93,7 @@ package struct DataSummary {
     if let waiver { return row(nil, [waiver]) }
     if !giving(.undecided).isEmpty { return row(nil, ["not ruled out; the check could not tell"]) }
     if !all.isEmpty { return row(nil, ["not exercised"]) }
-    return row(nil, [hasUnrecordedRuns ? "not recorded" : "no separate check"])
+    return row(nil, [hasUnrecordedRuns ? "not recorded" : "no separate check; see the properties"])
   }
 
   /// "None", with the runs that it does not speak for.

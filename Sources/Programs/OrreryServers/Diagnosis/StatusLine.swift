@@ -22,7 +22,7 @@ struct StatusLine {
     let phase: String =
       cluster.isBooting
       ? "boot \(time) of at most \(DurationText.format(cluster.options.patience + cluster.options.settling))"
-      : "run \(time)\(hasLength ? length : "")"
+      : "virtual time \(time)\(hasLength ? length : "")"
     let states: [(node: NodeID, words: String)] = cluster.nodes.compactMap { node in
       state(of: node).map { (node.id, $0) }
     }

@@ -127,7 +127,7 @@ struct CampaignLoop {
     cost.end()
     for group in servers.check(&standing) { announce(group) }
     progress.end(
-      because: servers.edits.hasFound ? Self.edited : reason ?? "all of its runs are made")
+      because: servers.edits.hasFound ? Self.edited : reason ?? "all runs have ended")
     guard !servers.edits.hasFound else { return }
     if Interrupt.isRequested, let run = boots.unfinished {
       ServerFiles.keep(logs: boots.unfinishedLogs, ofSeed: run.seed, in: files[run.scenario])

@@ -46,6 +46,7 @@ struct CampaignProgress {
     line = ProgressLine(on: context.diagnostics)
     lastPlainLine = began
     lastRun = (earlier.runs, began)
+    RunProgress.startClock()
   }
 
   mutating func show(_ result: CampaignResult) {
@@ -56,7 +57,7 @@ struct CampaignProgress {
       let forecast = extent.forecast(now.timeIntervalSince(began))
     {
       StandardError.writeVerbatim(line.clear())
-      write("\(clock(now)) \(forecast)\n")
+      write("\(clock) \(forecast)\n")
     }
     if result.runs != lastRun.count { (lastRun, cluster) = ((result.runs, now), nil) }
     guard context.options.runner == nil else { return report(result, at: now) }
@@ -98,8 +99,9 @@ struct CampaignProgress {
     let example = group.example
     StandardError.writeVerbatim(line.clear())
     let run = RunReference(scenario: group.scenario, seed: group.example.seed)
+    let subject: String = Self.test(failingIn: example) ?? example.property
     let state = isNew ? "NEW" : "ONGOING"
-    write("\(clock(Date())) \(state)  \(example.signature) \(example.property)  \(run)\n")
+    write("\(clock) \(state)  \(example.signature) \(subject)  \(run)\n")
   }
 
   /// Tells a verdict before the rerun that checks it.
@@ -107,14 +109,21 @@ struct CampaignProgress {
     guard !context.options.isQuiet, !finding.isFailedStart else { return }
     StandardError.writeVerbatim(line.clear())
     let seed: String = RunReport.seedText(finding.seed)
-    write("\(clock(Date())) seed \(seed) violates \(finding.property); repeating it\n")
+    let failure: String =
+      Self.test(failingIn: finding).map { "fails \($0)" } ?? "violates \(finding.property)"
+    write("\(clock) seed \(seed) \(failure); repeating it\n")
+  }
+
+  /// The name of the test that a finding is about, which says more than the property `test-passes`.
+  private static func test(failingIn finding: Finding) -> String? {
+    finding.subject?.test.map { "\(PrintableText($0.fullName))" }
   }
 
   /// Takes the status line away and says why the campaign ended.
   mutating func end(because reason: String) {
     StandardError.writeVerbatim(line.clear())
     guard !context.options.isQuiet else { return }
-    write("\(clock(Date())) stopped: \(reason)\n")
+    write("\(clock) stopped: \(reason)\n")
   }
 
   /// Tells somebody who has waited in vain for external programs how to follow their logs.
@@ -137,14 +146,15 @@ struct CampaignProgress {
     let rest = extent.deadline.map { "  \(Int(max(0, $0.timeIntervalSince(now)))) s left" } ?? ""
     if let cluster, now.timeIntervalSince(lastRun.end) >= Self.slowRun {
       let found: String = result.groups.isEmpty ? "" : "findings \(result.groups.count)  "
-      return "\(clock(now))  \(TextLayout.grouped(result.runs))\(target) runs  \(found)\(cluster)"
+      return "\(clock)  \(TextLayout.grouped(result.runs))\(target) runs  \(found)\(cluster)"
     }
-    return "\(clock(now))  \(TextLayout.grouped(result.runs))\(target) runs (\(rate))  "
-      + "behaviours \(TextLayout.grouped(result.behaviours.count))  "
+    let behaviours: Int = result.behaviours.count
+    return "\(clock)  \(TextLayout.grouped(result.runs))\(target) runs (\(rate))  "
+      + (behaviours == 0 ? "" : "behaviours \(TextLayout.grouped(behaviours))  ")
       + "findings \(result.groups.count)\(rest)"
   }
 
-  private func clock(_ now: Date) -> String { RunProgress.clock(now.timeIntervalSince(began)) }
+  private var clock: String { RunProgress.clock }
 
   private func write(_ text: String) {
     if !text.isEmpty { StandardError.write(text) }

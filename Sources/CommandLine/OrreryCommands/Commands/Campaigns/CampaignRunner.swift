@@ -123,6 +123,9 @@ struct CampaignRunner {
     review.skipsRaces = scenarios.contains {
       files[$0].runsServers && !files[$0].scenario.preemptsServers
     }
+    review.reliesOnExt4 = scenarios.contains {
+      files[$0].runsServers && files[$0].scenario.simulatesExt4
+    }
     review.omissions = omissions + (Interrupt.isRequested ? ["the campaign was interrupted"] : [])
     review.omissions += servers.edits.omissions
     return review

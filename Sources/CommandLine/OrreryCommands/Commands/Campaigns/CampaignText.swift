@@ -134,17 +134,17 @@ struct CampaignText {
     !result.idleFaults.isEmpty || result.judged.contains { $0.reached != nil }
   }
 
+  /// Whether to say what the runs did not test.
+  ///
+  /// That limits a pass, but not a finding. With `--fail-on new` or `none`, a campaign with findings can still pass.
+  private var showsLimits: Bool { isVerbose || result.groups.isEmpty || !review.failsOnKnown }
+
+  private var isVerbose: Bool { context.presentation.isVerbose }
+
   private func writeEvidence() {
-    let hits = result.faults.filter { $0.count > 0 }.map {
-      "\($0.name) \(TextLayout.grouped($0.count))"
-    }
     context.print()
     writeStandings()
-    labelled(
-      "faults",
-      lines: TextLayout.wrap(items: hits.isEmpty ? ["none took effect"] : hits, width: width - 12))
-    rows.write(RoleFaultReport(result), mayMiss: mayHaveMissed || hits.isEmpty)
-    rows.write(ReachReport(review))
+    writeFaults()
     writeClients()
     rows.write(WarningReport(review))
     if let count = review.testsRun {
@@ -152,6 +152,35 @@ struct CampaignText {
         "tests",
         text: "\(TextLayout.counted(count, noun: "test")) ran, summed over the decided runs")
     }
+    if showsLimits { writeLimits() }
+    // Maelstrom's nodes reach no marks, so their runs show no behaviours.
+    if isVerbose, result.behaviours.count > 0 { labelled("coverage", text: behaviours) }
+    if let coverage = review.coverage {
+      labelled(
+        "functions",
+        lines: TextLayout.wrap(coverage.summary, width: width - 12)
+          + coverage.table(width: width - 12))
+    }
+    writeGaps()
+  }
+
+  private func writeFaults() {
+    let hits = result.faults.filter { $0.count > 0 }.map {
+      "\($0.name) \(TextLayout.grouped($0.count))"
+    }
+    labelled("faults", items: hits.isEmpty ? ["none took effect"] : hits)
+    let roles: RoleFaultReport = RoleFaultReport(result)
+    // Without any effect, only the injections show whether faults came at all.
+    if isVerbose || context.wantsEveryProperty || hits.isEmpty {
+      rows.write(hitsOf: roles, mayMiss: mayHaveMissed || hits.isEmpty)
+    }
+    if showsLimits || context.wantsEveryProperty { rows.write(exemptionsOf: roles) }
+    let reach: ReachReport = ReachReport(review)
+    if showsLimits { labelled("reached", items: reach.totals) }
+    if isVerbose { labelled("per CPU-min", items: reach.rates) }
+  }
+
+  private func writeLimits() {
     labelled("untested", sentences: result.shieldedData + review.unexplored)
     // A violation ends its run early, and often the campaign, which explains such gaps.
     let isExplained = !result.groups.isEmpty
@@ -164,15 +193,12 @@ struct CampaignText {
             ? ""
             : "; \(isExplained ? "not reached" : "NOT REACHED"): \(Self.list(result.missedGoals))"))
     }
-    // Maelstrom's nodes reach no marks, so their runs show no behaviours.
-    if result.behaviours.count > 0 { labelled("coverage", text: behaviours) }
-    if let coverage = review.coverage {
+    if !result.idleFaults.isEmpty {
+      let names = Self.list(result.idleFaults)
       labelled(
-        "functions",
-        lines: TextLayout.wrap(coverage.summary, width: width - 12)
-          + coverage.table(width: width - 12))
+        "idle",
+        text: "\(isExplained ? "no effect in these runs" : "CONFIGURED BUT NEVER HIT"): \(names)")
     }
-    writeGaps(isExplained: isExplained)
   }
 
   private func writeClients() {
@@ -181,13 +207,7 @@ struct CampaignText {
     labelled("waived", sentences: summary.waived)
   }
 
-  private func writeGaps(isExplained: Bool) {
-    if !result.idleFaults.isEmpty {
-      let names = Self.list(result.idleFaults)
-      labelled(
-        "idle",
-        text: "\(isExplained ? "no effect in these runs" : "CONFIGURED BUT NEVER HIT"): \(names)")
-    }
+  private func writeGaps() {
     if result.unknown.count > 0 {
       let unknown = result.unknown
       let runs = TextLayout.counted(unknown.count, noun: "run")
@@ -231,6 +251,10 @@ struct CampaignText {
 
   private func labelled(_ label: String, sentences: [String]) {
     rows.write(label, sentences: TextLayout.first(12, of: sentences))
+  }
+
+  private func labelled(_ label: String, items: [String]) {
+    rows.write(label, lines: TextLayout.wrap(items: items, width: rows.width))
   }
 
   private func labelled(_ label: String, lines: [String]) { rows.write(label, lines: lines) }

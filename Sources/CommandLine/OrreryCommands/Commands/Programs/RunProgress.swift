@@ -26,6 +26,10 @@ enum RunProgress {
   private static let longestSilence: TimeInterval = 30
 
   private static let showing: Mutex<Showing?> = Mutex(nil)
+  /// When this process first showed progress.
+  ///
+  /// All lines count from then, so that their clock never goes back.
+  private static let origin: Date = Date()
   private static let hasThread: Bool = {
     DetachedThread.start(stackSize: 1 << 20) {
       while true {
@@ -47,6 +51,7 @@ enum RunProgress {
       let repaints: Bool = context.diagnostics.canRepaint && !prints
       let line: ProgressLine? = repaints ? ProgressLine(on: context.diagnostics) : nil
       _ = feed.take()
+      startClock()
       showing.withLock { $0 = Showing(label: label.isEmpty ? "" : "\(label), ", line: line) }
     }
     defer {
@@ -71,9 +76,12 @@ enum RunProgress {
     }
   }
 
-  /// Some seconds as a stopwatch shows them.
-  static func clock(_ elapsed: TimeInterval) -> String {
-    let seconds: Int = Int(elapsed)
+  /// Starts the clock of the progress lines, unless it is running.
+  static func startClock() { _ = origin }
+
+  /// The time since the clock was started, as a stopwatch shows it.
+  static var clock: String {
+    let seconds: Int = max(0, Int(-origin.timeIntervalSinceNow))
     return [seconds / 3_600, seconds / 60 % 60, seconds % 60]
       .map { ($0 < 10 ? "0" : "") + String($0) }.joined(separator: ":")
   }
@@ -83,7 +91,7 @@ enum RunProgress {
       guard var shown = showing, let status = news?.text ?? shown.status else { return }
       shown.status = status
       let elapsed: TimeInterval = Date().timeIntervalSince(shown.began)
-      let text: String = "\(clock(elapsed))  \(shown.label)\(PrintableText(status))"
+      let text: String = "\(clock)  \(shown.label)\(PrintableText(status))"
       if shown.line == nil, elapsed >= shown.due {
         StandardError.write(text + "\n")
         shown.due = elapsed + min(elapsed, longestSilence)

@@ -79,10 +79,15 @@ struct ServerFiles {
     // A pcap file needs the details for its TLS keys.
     let recording: ServerRecording = ServerRecording(
       capturing: capture != nil, details: details ?? capture.map { _ in RunCapture() })
-    let (follows, wantsLog) = (context.presentation.followsLogs, context.presentation.printsEvents)
+    let presentation: Presentation = context.presentation
+    let hiddenInBoot: [String] =
+      presentation.followsServerBoot ? [] : file.scenario.cluster.servers.map { "\($0)" }
     recording.follower = { [unowned recording] line in
+      let isInBoot: Bool = recording.lead == nil
+      let follows: Bool =
+        presentation.followsLogs && !(isInBoot && hiddenInBoot.contains(line.node))
       // What is logged after the boot is among the events.
-      let isPrinted: Bool = wantsLog && recording.lead == nil
+      let isPrinted: Bool = presentation.printsEvents && isInBoot
       guard follows || isPrinted else { return }
       let text: String = "\(line.node) \(recording.stamp(of: line)) \(line.text)"
       if follows { RunProgress.write(text) }

@@ -103,7 +103,7 @@ extension ServerRerun {
   {
     guard !record.plan.entries.isEmpty || !capture.stalls.isEmpty, simulation(of: file) != nil
     else { return nil }
-    let label: String = "checking the deciding fault"
+    let label: String = "rerunning to find the cause"
     do throws(CommandFailure) {
       return try RunProgress.during(label, of: file, in: context) { () throws(CommandFailure) in
         try file.limits.watch(label) { .success(told(within: .usual, in: file)) }

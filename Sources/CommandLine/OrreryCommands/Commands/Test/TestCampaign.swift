@@ -53,8 +53,20 @@ struct TestCampaign {
       try CampaignReporter(campaign).write {
         TestSummary(campaign.review, in: context).write(effort: campaign.effort)
       }
+      suggestLongerSearch(after: campaign)
     }
     return campaign.exitCode
+  }
+
+  /// Says that a pass rests on few runs, if the default limit on time has ended the campaign.
+  private func suggestLongerSearch(after campaign: FinishedCampaign) {
+    let runs: Int = campaign.review.result.runs
+    guard campaign.exitCode == .clean, runs < Self.defaultRuns,
+      ["runs", "for", "part", "resume"].allSatisfy({ !context.arguments.givenOptions.contains($0) })
+    else { return }
+    context.hint(
+      "\n\(TextLayout.counted(runs, noun: "run")) can miss a rare failure. To search for longer, add --for 10m."
+    )
   }
 
   /// Returns the campaign options on the command line, with the seed and `--runs` turned into a range of seeds.
@@ -96,7 +108,7 @@ struct TestCampaign {
     guard result.runs >= Self.leastRuns else { return nil }
     guard result.unknown.count < result.runs else { return "no run could be judged" }
     let isOver: Bool = Date().timeIntervalSince(began) >= Self.defaultSeconds
-    return isOver ? "a minute is over; --runs or --for searches longer" : nil
+    return isOver ? "the default time is over; --runs or --for finds rarer failures" : nil
   }
 
   var replayCommand: TestReplayCommand {

@@ -38,7 +38,7 @@ struct TestForecast {
     guard count > 1 else { return nil }
     return
       "the first run took \(Self.words(for: seconds)); expect about \(Self.words(for: total)) for "
-      + TextLayout.counted(count, noun: "run")
+      + "\(TextLayout.counted(count, noun: "run")), more if tests fail"
   }
 
   private static func words(for seconds: TimeInterval) -> String {

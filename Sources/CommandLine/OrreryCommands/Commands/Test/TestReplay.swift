@@ -10,6 +10,7 @@ struct TestReplay {
   init(_ context: CommandContext) {
     self.context = context
     self.context.presentation.followsLogs = true
+    self.context.presentation.followsServerBoot = context.presentation.isVerbose
   }
 
   /// Refuses `--test` without `--replay`.
@@ -25,6 +26,9 @@ struct TestReplay {
     let file: ScenarioFile = try context.product.scenario(path)
     var files: ServerFiles = ServerFiles(context: context, file: file)
     try files.prepare()
+    if context.arguments[.faults] != nil {
+      context.hint("The tests run under faults, and then once more without, if they can run twice.")
+    }
     let (record, repetition): (RunRecord, ServerRerun?) = try RunCommand(context: context)
       .run(seed, leaving: &files, wantsLog: false)
     let isForPeople: Bool = !context.options.wantsJSON && !context.options.wantsPlain

@@ -146,7 +146,8 @@ struct TestSummary {
     return table.stalled == 0
       ? []
       : [
-        "\(TextLayout.grouped(table.stalled)) of \(TextLayout.counted(count, noun: "test")) met a stall"
+        "\(TextLayout.grouped(table.stalled)) of \(TextLayout.counted(count, noun: "test")) met a stall, "
+          + "an injected delay of a thread"
       ]
   }
 

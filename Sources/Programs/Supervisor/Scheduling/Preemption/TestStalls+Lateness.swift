@@ -124,7 +124,7 @@ extension TestStalls {
     guard
       stalls.grant(
         wanted, as: draw.bits, to: Actor(thread), isOfNode: true, isTick: true,
-        at: "while the clock passed a full second", in: kernel) != nil
+        at: "while the clock moved on to the next second", in: kernel) != nil
     else { return }
     let second: RawDuration = Nanoseconds.seconds(1).count
     host.wallStep += second - (kernel.clock.reading(of: .wall) + Self.tickMargin.count) % second

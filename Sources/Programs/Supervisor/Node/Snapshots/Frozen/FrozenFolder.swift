@@ -71,7 +71,8 @@ struct FrozenFolder {
       if now.st_mode != entry.status.st_mode { chmod(path, entry.status.st_mode) }
       try SnapshotObstacle.unless(
         ExtendedAttributes(at: upper + entry.path) == entry.attributes,
-        "a run has changed \(entry.path.dropFirst(2)) for good")
+        "a run has changed its private copy of \(entry.path.dropFirst(2)), which cannot be restored"
+      )
       guard (now.st_mtim.tv_sec, now.st_mtim.tv_nsec) != (time.tv_sec, time.tv_nsec) else {
         continue
       }
@@ -94,7 +95,8 @@ struct FrozenFolder {
       remove(FileName.bytes(of: root + entry.path))
       try SnapshotObstacle.unless(
         FileTree.status(of: upper + entry.path) == nil,
-        "a run has changed \(entry.path.dropFirst(2)) for good")
+        "a run has changed its private copy of \(entry.path.dropFirst(2)), which cannot be restored"
+      )
     }
     return kept
   }
