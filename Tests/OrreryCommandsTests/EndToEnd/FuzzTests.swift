@@ -63,7 +63,7 @@ import Testing
   }
 
   @Test func `a campaign counts the behaviours of its runs`() throws {
-    let result = try workbench.orrery("fuzz raft/steady --seed 1 --runs 2")
+    let result = try workbench.orrery("fuzz raft/steady --seed 1 --runs 2 --verbose")
     #expect(result.output.contains("distinct behaviours"))
   }
 

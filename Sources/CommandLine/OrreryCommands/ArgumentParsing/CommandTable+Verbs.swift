@@ -104,7 +104,7 @@ extension CommandSpecification {
       .replay, .seedOfRun,
       .value(
         .futures, "N", .integer(5...1_000),
-        help: "Random continuations to try from each event (default: 20)."),
+        help: "Random continuations to try from each event (default: 20, or 8 for external programs)."),
       .value(.svg, "FILE", .text, help: "Also plot the violation's probability over time."),
       .value(
         .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
