@@ -115,7 +115,7 @@ def test_localhost_behaves_as_on_linux(project):
 
 def test_variables_replace_those_of_the_shell(project):
     output = project.orrery("test --with valkey --replay 1 -- sh suite 6379", REDIS_URL="redis://production")
-    assert "<redis://127.0.0.1:6379 >" in output and "redis-server 6.5.4 stands in for valkey" in output
+    assert "<redis://127.0.0.1:6379 >" in output and "redis-server 6.5.4 substitutes for valkey" in output
 
 
 def test_a_workflow_gives_services_and_variables(project):

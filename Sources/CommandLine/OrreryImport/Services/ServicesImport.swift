@@ -170,7 +170,7 @@ package struct ServicesImport {
     } else {
       let server: InstalledServer = try InstalledServer(kind, for: caller)
       if server.isOfOtherProduct {
-        caller.note("the installed \(server.title) stands in for \(name)")
+        caller.note("the installed \(server.title) substitutes for \(name)")
       }
       keys = server.keys(with: settings)
     }

@@ -51,7 +51,7 @@ struct ProgramExit {
     if node.client?.isAskedForTraceback == true {
       node.state = .finished
     } else if end == .exceedsMemory, node.client?.hasStandIn == true {
-      let reason: String = "\(node.id) \(detail) while its overdue driver had a stand-in"
+      let reason: String = "\(node.id) \(detail) while its overdue driver had a replacement"
       verdicts.leaveUndecided(.withinLimits, because: reason)
       restart()
     } else if isAtLimit {

@@ -101,7 +101,7 @@ final class Driver: Client {
       dismiss(standIn)
       guard !standIn.isStarting else { continue }
       let reason: String =
-        "a stand-in for the overdue driver of \(node.id) \(end), perhaps because two cannot run "
+        "a replacement for the overdue driver of \(node.id) \(end), perhaps because two cannot run "
         + "at once, so lengthen clients.timeout"
       cluster.verdicts.leaveUndecided(.driverWorks, because: reason)
     }
@@ -276,7 +276,7 @@ final class Driver: Client {
     }
     nextStandIn = effects.now + pool.workload.timeout
     guard let number = node.startCopy(for: worker.server, in: cluster) else { return false }
-    effects.note("\(node.id) starts a stand-in for its driver")
+    effects.note("\(node.id) starts a replacement driver")
     adopt(command: number)
     return true
   }

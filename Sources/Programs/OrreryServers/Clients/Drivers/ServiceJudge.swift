@@ -77,7 +77,7 @@ struct ServiceJudge {
     let awaitsFile: Bool = survey.waits.contains { $0.hasPrefix("flock") || $0.hasPrefix("fcntl") }
     let rivalry: String? =
       awaitsFile && process.command != nil
-      ? "it is a stand-in, and the driver may hold that lock, so lengthen clients.timeout" : nil
+      ? "it is a replacement driver, and the first may hold that lock, so lengthen clients.timeout" : nil
     if let excuse = rivalry ?? excuse(ofServerOf: caller) {
       let reason: String = "\(caller.node.id) \(detail); \(excuse)"
       return verdicts.leaveUndecided(.servesAgain, because: reason)
