@@ -20,7 +20,7 @@ struct RoleImage: Hashable, Sendable {
     let values: [StrictValue?] = [
       section.optional("entrypoint", otherwise: "the image's"),
       section.optional("workdir", otherwise: "the image's"),
-      section.optional("pull_policy", otherwise: "missing"),
+      section.optional("pull_policy", otherwise: #""missing""#),
     ]
     let entrypoint: [String]? = try values[0]?.words()
     (layout.image, layout.directory) = (reference, try values[1]?.text())

@@ -104,7 +104,9 @@ struct ServerProgram: Hashable, Sendable {
         command = try section.required("command", example: #"["./start.sh"]"#).command()
       }
       user =
-        try section.optional("user", otherwise: "the image's, or else \(user)")?.userName() ?? user
+        try section.optional(
+          "user", otherwise: #"the image's user, or else a user named "\#(user)""#)?
+        .userName() ?? user
     }
     try readVariables(in: &section, hasWorkspace: hasWorkspace)
     try section.optional("disk")?.addFolders(to: &layout)
@@ -136,7 +138,8 @@ struct ServerProgram: Hashable, Sendable {
       throw try section.required("env_file").failure(
         "env_file needs an image, or a server's workspace", hint: "use env or inherit")
     }
-    inherited = try section.optional("inherit", otherwise: "the variables that configure runtimes")?
+    inherited = try section.optional(
+      "inherit", otherwise: "your shell's variables for language runtimes, such as PYTHONPATH")?
       .list { (name) throws(ScenarioError) in
         try name.inheritedName()
       }
@@ -168,7 +171,9 @@ struct ServerProgram: Hashable, Sendable {
     )
     .preemption(ifTrue: .inherit, ifFalse: .exempt)
     isPreempted = preemption != .exempt
-    grace = try section.optional("stop_grace", otherwise: "the fault's grace")?.duration()
+    grace = try section.optional(
+      "stop_grace", otherwise: "set by the fault: 10 s for a graceful stop, 30 s for a deployment")?
+      .duration()
     leaderLine = try section.optional("leader")?.text()
     invariants = try section.optional("invariants")?.object(RoleInvariants.init) ?? invariants
     actions = try RoleActions(&section, of: nodes)

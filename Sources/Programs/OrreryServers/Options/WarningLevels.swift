@@ -12,7 +12,9 @@ struct WarningLevels: Sendable {
       var levels: WarningLevels = WarningLevels()
       for name in RunWarning.Name.allCases {
         let level: String? = try section.optional(
-          name.rawValue, otherwise: "decided by the evidence")?.choice(
+          name.rawValue,
+          otherwise: name == .retryStorm
+            ? #""warn""# : #""fail" in clear cases, and "warn" in doubtful ones"#)?.choice(
             of: "severity", among: ["warn", "fail"])
         if let level { levels.stated.append((name, level == "fail")) }
       }
