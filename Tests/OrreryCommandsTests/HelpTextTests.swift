@@ -47,11 +47,14 @@ struct HelpTextTests {
       --replay SEED        Use the run with this seed, as SCENARIO@SEED does.
       --log                Print every event of the run.
       --properties         List every property, and the faults of each role.
-      --record             Save this run in traces/ as the golden trace.
-      --expect-digest HEX  Fail with exit code 3 on any other digest.
-      --debug EVENT        Stop an external program before this event, for gdb or
-                           delve.
-      --gdb NODE           Debug a node, or NODE:PROGRAM, while the run goes on.
+      --record             Record this run in ./traces/ as a golden trace, which
+                           later replays of it must match.
+      --expect-digest HEX  Exit with code 3 unless the run's digest, the hash of all
+                           its events, is HEX.
+      --debug EVENT        Stop an external program for gdb or delve before the
+                           event with this number; --log shows the numbers.
+      --gdb NODE           Let gdb attach to this node during the replay;
+                           NODE:PROGRAM chooses one of its programs.
       --calls NODE         Print the system calls of an external program.
       --keep               Keep the logs and files of real servers, even if the run
                            passes.

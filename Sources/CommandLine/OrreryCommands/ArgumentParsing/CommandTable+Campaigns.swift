@@ -15,7 +15,9 @@ extension CommandSpecification {
       .value(.budget, "DURATION", .duration, help: "Stop after this time, such as 90s or 10m."),
       .value(
         .untilQuiet, "DURATION", .duration,
-        help: "Stop after this long without new coverage (behaviours)."),
+        help:
+          "Stop once the runs have shown no new behaviour for this long. A behaviour is a pair of "
+          + "consecutive marks or faults."),
       .value(.seed, "N", .seed, help: "Derive all seeds from this one."),
       .value(
         .seedFrom, "TEXT", .text, help: "Derive all seeds from a text, such as a commit hash."),
@@ -24,10 +26,17 @@ extension CommandSpecification {
       .value(
         .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
       .value(
-        .part, "K/N", .part, help: "Run shard K of N; merge combines the shards' --results."),
+        .part, "K/N", .part,
+        help:
+          "Run only shard K of N. Give each shard --results, and combine those files with orrery merge."
+      ),
       .value(
         .maxFailures, "N", .integer(1 ... .max), help: "Stop after this many distinct failures."),
-      .flag(.balance, help: "Give more runs to the scenarios that reach rare marks."),
+      .flag(
+        .balance,
+        help:
+          "Give more runs to the scenarios that reach marks (named points in the code) which the others "
+          + "seldom reach."),
       .flag(.coverage, help: "Report which functions of real servers the runs reach."),
       .value(.lcov, "FILE", .text, help: "Write that coverage as an LCOV tracefile too."),
       .flag(.earlyStop, help: "End each run soon after its history becomes invalid."),
@@ -40,7 +49,9 @@ extension CommandSpecification {
         help: "Abort and report a run that needs more memory (default: 4GiB)."),
       .value(
         .results, "FILE", .text,
-        help: "Append findings to this file as they occur; DIR/ keeps one file per shard."),
+        help:
+          "Append findings to this file as they occur. A path that ends in / is a directory, with one "
+          + "file per shard."),
       .value(.out, "DIR", .text, help: "The older spelling of --results DIR/.")
         .superseded(by: .results),
       .flag(.resume, help: "Resume the last campaign in the results file, if any."),
@@ -61,7 +72,11 @@ extension CommandSpecification {
       .value(
         .shrink, "DURATION", .duration,
         help: "Shrink each finding for up to this long, then explain it."),
-      .flag(.canary, help: "First enable each known bug, and abort if one is not found."),
+      .flag(
+        .canary,
+        help:
+          "First check that the scenarios find each known bug of the system; if one is missed, exit "
+          + "with code 2."),
       .everyProperty, .everyRow, .forRunner,
     ] + storyOptions,
     example: "\(Program.name) fuzz raft/swarm --runs 200 --seed 7")
@@ -71,7 +86,9 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "FILE", isRepeated: true,
-        help: "A --results file of fuzz or test with --part K/N, or a directory of them.")
+        help:
+          "The --results file of a shard, written by fuzz or test with --part, or a directory of such "
+          + "files.")
     ],
     options: [
       .value(
@@ -92,7 +109,9 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "SCENARIO", kind: .scenario,
-        help: "A scenario that declares axes; with @SEED, only that seed is tried.")
+        help:
+          "A scenario with axes, the values that this command increases; with @SEED, only that seed is "
+          + "tried.")
     ],
     options: [
       .value(.axis, "NAME", .text, help: "The axis to increase (default: the only axis)."),
@@ -115,7 +134,10 @@ extension CommandSpecification {
     options: [
       .value(.vary, "NAME=A,B,...", .text, help: "The setting, and the values to compare."),
       .value(
-        .between, "MARK,MARK", .text, help: "Also measure the time between two marks at a node."),
+        .between, "MARK,MARK", .text,
+        help:
+          "Also measure the time that a node takes from one mark (a named point in the code) to "
+          + "another."),
       .value(.runs, "N", .integer(1...10_000), help: "Seeds per value (default: 20)."),
       .value(.seed, "N", .seed, help: "Derive all seeds from this one (default: 1)."),
       .value(.seeds, "A..B", .seedRange, help: "Run exactly the seeds from A to B inclusive."),
@@ -123,7 +145,11 @@ extension CommandSpecification {
       .value(
         .jobs, "N", .integer(1...256),
         help: "Number of values that are measured at once (default: one per core)."),
-      .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
+      .flag(
+        .inProcess,
+        help:
+          "Run without a worker process, so that a debugger can follow. A crash in the simulated Swift "
+          + "code then ends orrery too."),
     ],
     example: "\(Program.name) compare raft/steady --vary clients.count=2,4,8")
 
@@ -146,7 +172,7 @@ extension CommandSpecification {
         help: "Only scenarios with these prefixes, such as raft or fencing/defects/lease.")
     ],
     options: [
-      .value(.family, "NAME", .text, help: "Like FOLDER; separate several with commas."),
+      .value(.family, "NAME", .text, help: "The same as FOLDER, as a list with commas."),
       .value(.starts, "N", .integer(1...100), help: "Campaigns per bug (default: 3)."),
       .value(.budget, "DURATION", .duration, help: "Time limit per campaign (default: 60s)."),
       .value(.seed, "N", .seed, help: "Derive all seeds from this one (default: 1)."),
@@ -155,7 +181,11 @@ extension CommandSpecification {
       .value(
         .shrink, "DURATION", .duration,
         help: "Shrink each finding for up to this long, then replay it without the bug."),
-      .flag(.noWaivers, help: "Also enforce the rules that a bug waives."),
+      .flag(
+        .noWaivers,
+        help:
+          "Also check the invariants that are normally switched off for a known bug, because it breaks "
+          + "them on purpose."),
       .flag(.markdown, help: "Print a Markdown table."),
     ],
     example: "\(Program.name) zoo raft --starts 1")
@@ -169,5 +199,7 @@ extension OptionSpecification {
     .verbose, help: "Also show the summary's rows on coverage and on what was not tested.")
   static let forRunner: OptionSpecification = .value(
     .runner, "COMMAND", .text,
-    help: "Print JSON with the terminal's text, for a test runner that replays by COMMAND SEED.")
+    help:
+      "For test runner plugins: print JSON records that include the usual text, and show replay "
+      + "commands as COMMAND SEED.")
 }

@@ -12,9 +12,10 @@ extension CommandSpecification {
       .value(.servers, "N", .integer(1...32), help: "The number of servers."),
       .value(.clients, "N", .integer(1...32), help: "The number of clients."),
       .value(.defect, "NAME", .text, help: "Switch on a known bug of the model."),
-      .value(.losses, "N", .bound, help: "Lose up to N messages on a path, or any."),
-      .value(.duplicates, "N", .bound, help: "Duplicate up to N messages, or any."),
-      .value(.timeouts, "N", .bound, help: "Fire up to N timers, or any."),
+      .value(
+        .losses, "N", .bound, help: "Lose up to N messages in one execution; 'any' sets no limit."),
+      .value(.duplicates, "N", .bound, help: "Duplicate up to N messages; 'any' sets no limit."),
+      .value(.timeouts, "N", .bound, help: "Fire up to N timers; 'any' sets no limit."),
       .value(.crashes, "N", .integer(0...63), help: "Crash up to N processes."),
       .value(.powerLosses, "N", .integer(0...63), help: "Lose power up to N times."),
       .value(
@@ -22,7 +23,9 @@ extension CommandSpecification {
         help: "Whether each link keeps its messages in order."),
       .value(
         .ignored, "FATE", .choice(["consumed", "kept"]),
-        help: "What becomes of a message that changes nothing."),
+        help:
+          "Whether a message that its recipient ignores leaves an unordered network (consumed) or stays "
+          + "in it (kept), which gives fewer states. The model sets the default."),
       .value(
         .symmetry, "NODES", .several(["none", "servers", "clients"]),
         help: "The nodes that are interchangeable."),
@@ -32,7 +35,11 @@ extension CommandSpecification {
       .value(.memory, "SIZE", .size, help: "Give up at this much memory (default: 2GiB)."),
       .page(help: "Write a counterexample as an HTML page."),
     ] + storyOptions + [
-      .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery.")
+      .flag(
+        .inProcess,
+        help:
+          "Run without a worker process, so that a debugger can follow. A crash in the simulated Swift "
+          + "code then ends orrery too.")
     ],
     example: "\(Program.name) exhaust paxos --defect ignores-accepted")
 }

@@ -6,7 +6,8 @@ extension CommandSpecification {
   static let maelstrom: CommandSpecification = CommandSpecification(
     "maelstrom", summary: "Test a Maelstrom node, in any language, on virtual time",
     positionals: [
-      PositionalSpecification("WHAT", kind: .choice(["test"]), help: "What to do."),
+      PositionalSpecification(
+        "WHAT", kind: .choice(["test"]), help: "The word test, which is the only subcommand."),
       PositionalSpecification(
         "ARGUMENT", isRequired: false, isRepeated: true,
         help: "Arguments for the program; put -- before any that begins with a dash."),
@@ -40,13 +41,15 @@ extension CommandSpecification {
       .latency, "MS", .integer(0...600_000), help: "Mean latency between nodes (default: 0)."),
     .value(
       .latencyDist, "KIND", .word(suggesting: MaelstromScenario.distributions),
-      help: "Its distribution: constant (default), uniform or exponential."),
+      help: "The distribution of that latency: constant (default), uniform or exponential."),
     .value(
       .nemesis, "FAULTS", .text,
-      help: "Comma-separated: \(MaelstromScenario.nemeses.joined(separator: ", "))."),
+      help:
+        "The faults to inject, with commas: \(MaelstromScenario.nemeses.joined(separator: ", ")). "
+        + "Adding adaptive times partition, kill and pause by what the nodes do, not at random."),
     .value(
       .nemesisInterval, "SECONDS", .text,
-      help: "Mean time for which a fault lasts, and stays away (default: 10)."),
+      help: "The mean length of a fault, and of the gap before the next (default: 10)."),
   ]
 
   private static let workloadOptions: [OptionSpecification] = [
@@ -54,10 +57,15 @@ extension CommandSpecification {
       .workload, letter: "w", "NAME", .choice(MaelstromNames.workloads),
       help: "\(MaelstromNames.workloads.joined(separator: ", ")) (default: lin-kv)."),
     .value(.rate, "RATE", .text, help: "Operations a second, of all clients (default: 5)."),
-    .value(.concurrency, "N", .text, help: "Clients, such as 10 or 2n per node (default: 1n)."),
+    .value(
+      .concurrency, "N", .text,
+      help:
+        "The number of clients: 10 means ten in all, and 2n means two for each node (default: 1n)."),
     .value(
       .availability, "SHARE", .text,
-      help: "The share of operations that must succeed: total, or 0 to 1."),
+      help:
+        "The share of operations that must succeed, from 0 to 1; the word total means 1 (default: not "
+        + "checked)."),
     .value(
       .topology, "KIND", .word(suggesting: MaelstromNames.topologies),
       help: "For broadcast: \(MaelstromNames.topologies.joined(separator: ", ")) (default: grid)."),

@@ -5,7 +5,10 @@ extension CommandSpecification {
     "new", summary: "Create a scenario, a real cluster or a Swift package",
     positionals: [
       PositionalSpecification(
-        "WHAT", kind: .choice(["scenario", "cluster", "system"]), help: "What to create."),
+        "WHAT", kind: .choice(["scenario", "cluster", "system"]),
+        help:
+          "A scenario for a built-in model of a product, a cluster of real servers, or a Swift package "
+          + "for a system of your own: scenario, cluster or system."),
       PositionalSpecification(
         "NAME",
         help:
@@ -20,14 +23,17 @@ extension CommandSpecification {
     options: [
       .value(
         .orrery, "WHERE", .text,
-        help: "The Orrery dependency: a directory (default: this build's sources) or URL@VERSION."),
+        help:
+          "Where a new Swift package gets Orrery from: a directory (default: this build's sources) or "
+          + "URL@VERSION."),
       .value(
         .exitCodeFrom, "SERVICE", .text, help: "The service of a Compose file that is the test."),
       .value(
         .profile, "NAMES", .text, help: "The Compose profiles to enable, separated by commas."),
       .value(
         .envFile, "FILES", .text,
-        help: "The files with Compose's variables in place of .env, separated by commas."),
+        help:
+          "Read Compose's variables from these files instead of .env; separate them with commas."),
     ],
     example: "\(Program.name) new scenario kafka server.properties", isForPeople: true)
 }

@@ -22,7 +22,11 @@ extension CommandSpecification {
       .flag(.noDiagram, help: "Omit the space-time diagram."),
       .value(.svg, "FILE", .text, help: "Also write the diagram as SVG."),
       .value(.width, "N", .integer(40...400), help: "Format the story for N columns."),
-      .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
+      .flag(
+        .inProcess,
+        help:
+          "Run without a worker process, so that a debugger can follow. A crash in the simulated Swift "
+          + "code then ends orrery too."),
     ],
     example: "\(Program.name) explain raft/defects/raft-stale-vote-reply@0xce17718bdf394cef")
 

@@ -16,43 +16,59 @@ extension CommandSpecification {
           + "a Compose file or a GitHub workflow."),
       .value(
         .runs, "N", .integer(1...1_000_000),
-        help: "Stop after this many runs (default: 100, or after a minute once 8 have ended)."),
+        help:
+          "Stop after this many runs. By default, stop after 100 runs, or sooner once a minute has "
+          + "passed and 8 runs have ended."),
       .value(.budget, "DURATION", .duration, help: "Stop after this time, such as 90s or 10m."),
       .value(.seed, "N", .seed, help: "The first seed; the others follow it."),
       .value(
         .seedFrom, "TEXT", .text, help: "Derive the first seed from a text, such as a commit hash."),
       .value(.replay, "SEED", .seed, help: "Repeat one run, with its output and its story."),
-      .value(.test, "NAME", .text, help: "With --replay, tell the story of this test."),
+      .value(.test, "NAME", .text, help: "With --replay, explain the failure of this test."),
       .flag(.verbose, help: "With --replay, also print what the servers log while they start."),
       .value(
         .date, "DATE", .text,
-        help: "Start the clock on this day (default: the day after the newest file here)."),
+        help:
+          "Start the simulated clock on this day (default: the day after the last change to a file in "
+          + "this folder)."),
       .value(
         .pin, "NAMES", .text,
-        help: "Keep these at their usual values: \(TestVariations.names)."),
-      .value(.vary, "NAMES", .text, help: "Vary only these, or none."),
+        help:
+          "Do not vary these properties of the simulated machine between runs:  \(TestVariations.names)."
+      ),
+      .value(
+        .vary, "NAMES", .text,
+        help: "Vary only these properties, named as for --pin; 'none' varies nothing."),
       .value(
         .tolerance, "DURATION", .duration,
         help:
-          "List a test that fails only under a longer stall as sensitive to load, and not as flaky "
+          "The longest injected delay (stall) that a test must survive. A test that fails only under "
+          + "a longer one is listed as sensitive to load, not as flaky "
           + "(default: \(TestVariations.usualTolerance))."),
       .value(
-        .stalls, "LIST", .text, help: "Inject only the stalls that a replay command lists, or none."
+        .stalls, "LIST", .text,
+        help:
+          "Inject only these stalls (delays of threads), as a printed replay command lists them; 'none' "
+          + "injects no stall."
       ),
       .value(
         .select, "TEST", .text,
-        help: "Run only this test, as a replay command names it; may be repeated."),
+        help: "Run only this test, named as in a printed replay command; may be repeated."),
       .value(
         .changed, "REF", .text,
         help:
-          "After one whole run, repeat only the tests that use a file which differs from this git commit."
+          "Run all tests once, then repeat only those that use a file changed since this git commit."
       ),
       .value(
         .faults, "PRESET", .choice(["production", "adversarial"]),
-        help: "Inject the faults of a preset into the servers."),
+        help:
+          "Inject a ready-made set of faults into the servers: production to test an application, "
+          + "adversarial to test a database."),
       .value(
         .faultsIn, "TEST", .text,
-        help: "Inject only the fault of this test, as a replay command names it, or none."),
+        help:
+          "Inject only the fault of this test, named as in a printed replay command; 'none' injects no "
+          + "fault."),
       .flag(
         .strict,
         help: "Under --faults, count a test's errors as failures, and not only its wrong answers."),
@@ -60,8 +76,9 @@ extension CommandSpecification {
         .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
       .flag(
         .nativeCheck,
-        help: "If tests always fail, run the command once on this machine; those that pass there "
-          + "are undecided."),
+        help:
+          "If some tests fail in every run, run the command once outside the simulation. Tests that "
+          + "pass there are reported as undecided."),
     ] + optionsOfFuzz,
     example: "\(Program.name) test --runs 20 -- pytest tests/")
 

@@ -39,12 +39,18 @@ extension CommandSpecification {
       .replay, .seedOfRun,
       .flag(.earlyStop, help: "End the run soon after its history becomes invalid."),
       .flag(.log, help: "Print every event of the run."), .everyProperty,
-      .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
+      .flag(
+        .inProcess,
+        help:
+          "Run without a worker process, so that a debugger can follow. A crash in the simulated Swift "
+          + "code then ends orrery too."),
       .flag(.keep, help: "Keep the logs and files of real servers, even if the run passes."),
       .flag(.follow, help: "Print the logs of real servers while they run."),
       .value(
         .console, "WHEN", .choice(TestConsole.allCases.map(\.rawValue)),
-        help: "Lend the terminal to a test's debugger; the run is not judged."),
+        help:
+          "Let a test's debugger, such as pdb, use the terminal at breakpoints or at failures. The run "
+          + "then gets no verdict."),
       .forRunner,
     ] + storyOptions,
     example: "\(Program.name) run raft/steady@0x2a")
@@ -60,13 +66,23 @@ extension CommandSpecification {
     options: [
       .replay, .seedOfRun,
       .flag(.log, help: "Print every event of the run."), .everyProperty,
-      .flag(.record, help: "Save this run in traces/ as the golden trace."),
+      .flag(
+        .record,
+        help:
+          "Record this run in ./traces/ as a golden trace, which later replays of it must match."),
       .value(
-        .expectDigest, "HEX", .hexadecimal, help: "Fail with exit code 3 on any other digest."),
+        .expectDigest, "HEX", .hexadecimal,
+        help: "Exit with code 3 unless the run's digest, the hash of all its events, is HEX."),
       .value(
         .debug, "EVENT", .integer(1 ... .max),
-        help: "Stop an external program before this event, for gdb or delve."),
-      .value(.gdb, "NODE", .text, help: "Debug a node, or NODE:PROGRAM, while the run goes on."),
+        help:
+          "Stop an external program for gdb or delve before the event with this number; --log shows the "
+          + "numbers."),
+      .value(
+        .gdb, "NODE", .text,
+        help:
+          "Let gdb attach to this node during the replay; NODE:PROGRAM chooses one of its programs."
+      ),
       .value(.calls, "NODE", .text, help: "Print the system calls of an external program."),
       .flag(.keep, help: "Keep the logs and files of real servers, even if the run passes."),
       .flag(.follow, help: "Print the logs of real servers while they run."),
@@ -75,7 +91,7 @@ extension CommandSpecification {
     example: "\(Program.name) replay raft/swarm@0x2a")
 
   static let shrink = CommandSpecification(
-    "shrink", summary: "Minimise a failing run into a capsule",
+    "shrink", summary: "Reduce a failing run to a small file that replays it (a capsule)",
     positionals: [
       PositionalSpecification(
         "SCENARIO@SEED", kind: .runReference,
@@ -104,7 +120,8 @@ extension CommandSpecification {
       .replay, .seedOfRun,
       .value(
         .futures, "N", .integer(5...1_000),
-        help: "Random continuations to try from each event (default: 20, or 8 for external programs)."),
+        help:
+          "Random continuations to try from each event (default: 20, or 8 for external programs)."),
       .value(.svg, "FILE", .text, help: "Also plot the violation's probability over time."),
       .value(
         .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
@@ -120,7 +137,11 @@ extension CommandSpecification {
     ],
     options: [
       .replay, .seedOfRun,
-      .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
+      .flag(
+        .inProcess,
+        help:
+          "Run without a worker process, so that a debugger can follow. A crash in the simulated Swift "
+          + "code then ends orrery too."),
     ],
     example: "\(Program.name) diff raft/steady@1 raft/steady@2")
 
@@ -142,7 +163,11 @@ extension CommandSpecification {
         .consistency, "LEVEL", .several(IsolationChoice.values),
         help: "The isolation level to check a history for."),
       .flag(.noStory, help: "Omit the story of a violation."),
-      .flag(.inProcess, help: "Run in this process, for debuggers; a trap then crashes orrery."),
+      .flag(
+        .inProcess,
+        help:
+          "Run without a worker process, so that a debugger can follow. A crash in the simulated Swift "
+          + "code then ends orrery too."),
     ],
     example: "\(Program.name) report raft/defects/raft-ack-before-fsync@0x3 -o run.html",
     isForPeople: true)
@@ -152,7 +177,9 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "EXHIBIT", isRequired: false,
-        help: "Its number or name; a tour such as weekend lists its exhibits.")
+        help:
+          "An exhibit's number or name. The name of a tour, such as weekend, lists the exhibits of that "
+          + "tour.")
     ],
     example: "\(Program.name) museum 4")
 
@@ -169,13 +196,17 @@ extension CommandSpecification {
         help: "The property (default: linearizable, or that of the Maelstrom workload)."),
       .value(
         .consistency, "LEVEL", .several(IsolationChoice.values),
-        help: "Isolation levels by Elle's names, or all (default: the test's, else all)."),
+        help:
+          "The isolation levels to check, such as snapshot-isolation, or all (default: those that a "
+          + "test.jepsen file stored with the history names, or else all)."),
       .value(
         .format, "FORMAT", .choice(["auto"] + HistoryFormat.allCases.map(\.rawValue)),
         help: "The input format; see list formats (default: auto)."),
       .value(
         .key, "MEANING", .choice(["none", "field", "independent"]),
-        help: "Whether :key or [key value] pairs name separate objects (default: detected)."),
+        help:
+          "Where an operation names its object: in its :key (field), in a value of the form [key value] "
+          + "(independent), or nowhere (none). By default orrery detects this."),
       .value(
         .order, "ORDER", .choice(HistoryReadingOptions.Order.allCases.map(\.rawValue)),
         help: "What determines the order of events (default: file)."),
@@ -193,7 +224,9 @@ extension CommandSpecification {
         .formerly("timeout"),
       .value(
         .memory, "SIZE", .size,
-        help: "The memory limit (default: 1GiB, or 8 times the file's size)."),
+        help:
+          "The memory limit for each file (default: 1GiB or 8 times the file's size, whichever is "
+          + "more)."),
     ],
     example: "\(Program.name) check history.edn --model cas-register")
 
@@ -202,13 +235,19 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "WHAT", isRequired: false, isRepeated: true,
-        help: "determinism [SCENARIO...], checkers [NAME...], readers, coverage [PROTOCOL...] "
-          + "or stories RUN....")
+        help:
+          "A self-test; without one, doctor checks the installation. 'determinism [SCENARIO...]' checks "
+          + "that runs repeat exactly. 'checkers [NAME...]' compares the checkers with brute force on "
+          + "random histories. 'readers' gives damaged files to the history readers. 'coverage "
+          + "[PROTOCOL...]' lists the workloads, options and faults that no scenario uses. 'stories "
+          + "RUN...' checks that the story of a failure shows the known bug behind it.")
     ],
     options: [
       .value(
         .runs, "N", .integer(1 ... .max),
-        help: "Seeds per scenario (default: 20, or 1 with a seed) or per audit (default: 1000)."),
+        help:
+          "For determinism: the seeds per scenario (default: 20, or 1 if you give a seed). For checkers "
+          + "and readers: the random inputs per test (default: 1000)."),
       .value(
         .seed, "N", .seed,
         help: "For determinism and stories: the seed of scenarios without @SEED."),
@@ -222,8 +261,11 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "WHAT", isRequired: false, isRepeated: true,
-        help: "check [FOLDER]: checkers, and Porcupine's test_data in FOLDER; "
-          + "workers [SCENARIO]: campaign overhead against bare runs.")
+        help:
+          "A benchmark to run instead of the default one. 'check [FOLDER]' times the history checkers; "
+          + "FOLDER is the test_data folder of Porcupine, a linearizability checker. 'workers [SCENARIO]' "
+          + "compares the speed of a campaign with that of the same runs made without its coordinator."
+      )
     ],
     options: [
       .value(.jobs, "N", .integer(1...256), help: "For workers: measure only this worker count."),
@@ -241,7 +283,9 @@ extension CommandSpecification {
     positionals: [
       PositionalSpecification(
         "SHELL", kind: .choice(CompletionsCommand.Kind.allCases.map(\.rawValue)), isRequired: false,
-        help: "The shell (default: bash); names prints the scenario names.")
+        help:
+          "The shell (default: bash). With 'names', print the names of the scenarios instead of a "
+          + "script.")
     ],
     example: "\(Program.name) completions zsh", isForPeople: true)
 
