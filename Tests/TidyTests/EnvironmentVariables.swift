@@ -21,7 +21,7 @@ struct VariableGroup {
       ```
 
       No variable changes the run of a built-in system. Real programs inherit some of your variables, and those
-      can change a run and its verdict. Servers and Maelstrom nodes get [the variables that configure \
+      can change a run and its verdict. Servers and Maelstrom nodes get [the variables of language \
       runtimes](supervisor.md#what-a-program-sees),
       such as `JAVA_HOME`. A test command that you give to `orrery test` gets all of your variables, with
       [a few exceptions](test-programs.md#the-workspace) such as `USER` and `ORRERY_*`. So do the clients of a scenario
