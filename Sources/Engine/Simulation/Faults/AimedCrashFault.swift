@@ -16,14 +16,16 @@ public struct AimedCrashFault: AimedFaultType {
         meaning: "whether unsynced records are lost too"),
     ]
   static let guide = FaultGuide(
-    summary:
-      "A process crashes right after a handler that reached a mark, and restarts after a "
-      + "random time.",
-    semantics:
-      "During the fault, a process that reaches the mark crashes with the given probability. "
-      + "The handler finishes and its messages are sent first. If the key power is true, the "
-      + "crash is a power loss. The downtime may outlast the fault, and max_down does not count "
-      + "it. Nothing happens if the mark is not reached.")
+    summary: """
+      A process crashes right after it has handled an event in which it reached a mark, and \
+      restarts after a random time.
+      """,
+    semantics: """
+      During the fault, a process that reaches the mark crashes with the given probability. The \
+      process first finishes that event and sends its messages. With power: true, the crash is a \
+      power loss. The downtime may outlast the fault, and does not count towards faults.max_down. \
+      Nothing happens if the mark is not reached.
+      """)
 
   /// When a process dies, and for how long.
   public let aim: Aim

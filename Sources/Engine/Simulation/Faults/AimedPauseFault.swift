@@ -13,12 +13,15 @@ public struct AimedPauseFault: AimedFaultType {
       FaultParameter("pause", as: .span, meaning: "the range of the pause's length")
     ]
   static let guide = FaultGuide(
-    summary:
-      "A process is paused for a random time, right after a handler that reached a mark.",
-    semantics:
-      "During the fault, a process that reaches the mark is paused with the given "
-      + "probability. The handler finishes and its messages are sent first. The pause may "
-      + "outlast the fault. Nothing happens if the mark is not reached.")
+    summary: """
+      A process is paused for a random time, right after it has handled an event in which it \
+      reached a mark.
+      """,
+    semantics: """
+      During the fault, a process that reaches the mark is paused with the given probability. The \
+      process first finishes that event and sends its messages. The pause may outlast the fault. \
+      Nothing happens if the mark is not reached.
+      """)
 
   /// When a process stops, and for how long.
   public let aim: Aim

@@ -7,16 +7,17 @@ public struct BitRotFault: SectorFaultType {
   static let evidence = FaultEvidence.Effect.bitsFlipped
   static let scripted: [FaultParameter] = [
     .victim,
-    .place("which bit, modulo the amount written so far"),
+    .place("any number; it selects one of the bits written so far"),
   ]
   static let guide = FaultGuide(
     summary:
       "One bit on a node's disk flips silently.",
-    semantics:
-      "Requires the sector model (disk: { model: \"sectors\" }). It can hit any bit of any "
-      + "sector written so far; the page cache and the running process do not see it. If "
-      + "recovery finds durable records corrupted, the node refuses to start and counts as down "
-      + "from then on.")
+    semantics: """
+      A system written in Swift needs disk: { model: "sectors" } for this fault; real servers do \
+      not. The flip can hit any bit of any sector written so far; the page cache and the running \
+      process do not see it. If a node written in Swift restarts and finds synced records \
+      corrupted, it refuses to start and stays down.
+      """)
 
   /// The victim.
   public let node: NodeID

@@ -14,11 +14,12 @@ public struct ClockFreezeFault: NodeFaultType {
   static let guide = FaultGuide(
     summary:
       "A wall clock stops; the monotonic clock keeps running unless it is frozen too.",
-    semantics:
-      "The wall clock shows the same time during the fault and then resumes from there. It lags "
-      + "until the end of the chaos phase, or time synchronisation, corrects it. If the key both "
-      + "is true, the monotonic clock stops too, so no timer expires, and it never catches up. "
-      + "Messages are still delivered and handled.")
+    semantics: """
+      The wall clock shows the same time during the fault and then resumes from there. It lags \
+      until the chaos phase ends or time synchronisation corrects it. With both: true, the \
+      monotonic clock stops too, so no timer expires during the fault; that clock never makes up \
+      the lost time. Messages are still delivered and handled.
+      """)
 
   /// The victim.
   public let node: NodeID

@@ -17,11 +17,11 @@ public struct ClockSlewFault: NodeFaultType {
   static let guide = FaultGuide(
     summary:
       "A wall clock is slewed: it runs faster or slower than true time, at a bounded rate.",
-    semantics:
-      "The wall clock gains or loses a fixed amount, spread evenly over the fault's duration. "
-      + "It keeps the offset until the end of the chaos phase, or time synchronisation, "
-      + "corrects it. It never jumps or runs backwards. The monotonic clock and timers are "
-      + "unaffected.")
+    semantics: """
+      The wall clock gains or loses a fixed amount, spread evenly over the fault's duration. It \
+      keeps the offset until the chaos phase ends or time synchronisation corrects it. It never \
+      jumps or runs backwards. The monotonic clock and timers are unaffected.
+      """)
 
   /// The victim.
   public let node: NodeID

@@ -15,9 +15,10 @@ public struct ClockStepFault: NodeFaultType {
   static let guide = FaultGuide(
     summary:
       "A wall clock jumps forwards or backwards and stays wrong.",
-    semantics:
-      "The step is not reverted when the fault ends: only the end of the chaos phase, or time "
-      + "synchronisation, corrects it. The monotonic clock and timers are unaffected.")
+    semantics: """
+      The step is not reverted when the fault ends: the clock stays wrong until the chaos phase \
+      ends or time synchronisation corrects it. The monotonic clock and timers are unaffected.
+      """)
 
   /// The victim.
   public let node: NodeID

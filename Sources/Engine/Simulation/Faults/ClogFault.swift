@@ -16,18 +16,20 @@ public struct ClogFault: FaultType {
       "others", as: .nodes, absence: .none("everyone else"), meaning: "the nodes on the other side"),
     FaultParameter(
       "one_way", as: .flag, absence: .standard(.flag(false), "false"),
-      meaning: "whether the group still receives from the others"),
+      meaning: "if true, only messages from \"group\" to \"others\" are held"),
   ]
   static let guide = FaultGuide(
     summary:
       "Links between two groups hold back all messages for a while, then deliver them at "
       + "once, in order.",
-    semantics:
-      "A message due to arrive over a clogged direction waits until the last clog of that "
-      + "direction ends. The held messages then arrive together, in their original order. A "
-      + "clog never drops, duplicates or corrupts a message, but a partition drops one that "
-      + "falls due or is released during it. A message due after the clog ends is on time. "
-      + "Neither side is notified. Nodes, disks and clocks are unaffected.")
+    semantics: """
+      A message that would arrive while its direction of the link is clogged waits until no clog \
+      holds that direction any more. The held messages then arrive together, in their original \
+      order. A clog never drops, duplicates or corrupts a message, but a message is lost if its \
+      link is partitioned when it would have arrived, or when the clog releases it. A message that \
+      would arrive after the clog has ended is not delayed. Neither side is notified. Nodes, disks \
+      and clocks are unaffected.
+      """)
 
   /// The nodes on one side.
   public let group: [NodeID]

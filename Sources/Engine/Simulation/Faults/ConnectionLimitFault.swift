@@ -11,7 +11,7 @@ struct ConnectionLimitFault: HostFaultType {
       "port", as: .integer(1...65_535), absence: .none("all"), meaning: "the port that is full"),
     FaultParameter(
       "error", as: .name(noun: "error", among: HostFault.Denial.allCases.map(\.rawValue)),
-      absence: .none("any"), meaning: "closed, refused or timeout"),
+      absence: .none("any"), meaning: "how a new connection fails"),
     .pick,
   ]
   static let guide: FaultGuide = FaultGuide(

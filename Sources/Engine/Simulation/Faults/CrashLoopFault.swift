@@ -21,10 +21,12 @@ public struct CrashLoopFault: FaultType {
   static let guide = FaultGuide(
     summary:
       "A process crashes repeatedly, each time shortly after it restarts.",
-    semantics:
-      "Scheduled in advance as a series of crashes of one node: written records survive, "
-      + "memory and timers do not. Downtime and uptime are random for each cycle, and lasts "
-      + "bounds the whole loop. A restart delayed by a pause does not delay the next crash.")
+    semantics: """
+      Each crash is like the fault "crash": written records survive, memory and timers do not. A \
+      random fault draws a new downtime and uptime for each cycle. The fault's duration bounds the \
+      whole loop. All crashes are scheduled in advance, so if a pause delays a restart, the next \
+      crash still comes on time.
+      """)
 
   /// The victim.
   public let node: NodeID

@@ -16,7 +16,7 @@ extension CutFault {
       meaning: "the topology"),
     FaultParameter(
       "group", as: .nodes,
-      absence: .none("the first of among for isolate-leader, required for the rest"),
+      absence: .none("required, except for isolate-leader"),
       meaning: "the nodes on one side; for a ring, all servers in ring order"),
     FaultParameter(
       "others", as: .nodes, absence: .none("everyone else; required for a bridge"),

@@ -46,14 +46,15 @@ public struct CutFault: FaultType {
     summary:
       "Links drop every message: between two groups, around one server, the leader or a zone, "
       + "in a ring or bridge topology, intermittently, or around one server after another.",
-    semantics:
-      "A cut direction drops all messages, including those in flight, until it heals. "
-      + "Overlapping partitions combine. A message sent during a cut is lost even if it would "
-      + "arrive after the cut ends. Neither side is notified. flapping and swizzle are "
-      + "scheduled as several cuts within the fault's duration; zone needs faults.domains. "
-      + "isolate-leader isolates the server that claims leadership when the fault begins (the "
-      + "last of several, or a random server if none does) and does not follow later leaders. "
-      + "Nodes, disks and clocks are unaffected.")
+    semantics: """
+      A cut direction drops all messages, including those in flight, until it heals. Overlapping \
+      partitions combine. A message sent during a cut is lost even if it would arrive after the \
+      cut ends. Neither side is notified. The shapes "flapping" and "swizzle" make several cuts \
+      within the fault's duration, and the shape "zone" needs faults.domains. The shape \
+      "isolate-leader" isolates the server that claims leadership when the fault begins, and does \
+      not follow later leaders. If several servers claim it, the one with the highest number is \
+      isolated; if none does, a random one. Nodes, disks and clocks are unaffected.
+      """)
 
   /// The pattern that the groups form.
   public let shape: Shape

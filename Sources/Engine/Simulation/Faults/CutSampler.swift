@@ -28,7 +28,7 @@ struct CutSampler {
   /// The parameter that lets a mark say which node leads, such as the holder of a lock.
   static let marked = FaultParameter(
     "marked", as: .mark, absence: .none("the node that claims leadership"),
-    meaning: "isolate-leader targets the node in among that last reached this mark")
+    meaning: "makes isolate-leader cut off the node that most recently reached this mark")
 
   /// Draws one partition; nothing if the cluster is too small for every shape.
   func sample(_ shapes: [CutFault.Shape], by draw: Draw) -> [FaultPlan.Entry] {

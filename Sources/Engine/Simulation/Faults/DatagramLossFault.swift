@@ -21,9 +21,10 @@ struct DatagramLossFault: HostFaultType {
   static let usualLength: Nanoseconds? = nil
   static let guide: FaultGuide = FaultGuide(
     summary: "UDP datagrams between a node and others are lost, reordered and duplicated.",
-    semantics:
-      "It hits both directions. A late datagram or a copy takes up to 512 ms longer. TCP, "
-      + "loopback and DNS lookups are unaffected; port 53 is hit only if port names it.")
+    semantics: """
+      It hits both directions. A late datagram or a copy takes up to 512 ms longer. TCP, loopback \
+      and DNS lookups are unaffected; port 53 is hit only if you set port: 53.
+      """)
 
   let node: NodeID
   let values: ParameterValues

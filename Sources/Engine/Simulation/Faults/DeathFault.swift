@@ -9,11 +9,12 @@ public struct DeathFault: PlainNodeFaultType {
   static let isPermanent: Bool = true
   static let guide: FaultGuide = FaultGuide(
     summary: "A server or client fails permanently: it stays down after the faults heal.",
-    semantics:
-      "A power loss without a restart. It needs no lasts or for, and ignores them. A dead server "
-      + "counts against max_down for the rest of the run. Random deaths also spare a majority "
-      + "of each group of servers, and at least half of the clients. Operations of a dead client "
-      + "stay open, and liveness is owed only to the survivors.")
+    semantics: """
+      It is a power loss without a restart, so the keys "lasts" and "for" are ignored. A dead \
+      server counts towards faults.max_down for the rest of the run. Random deaths also spare a \
+      majority of each group of servers, and at least half of the clients. A dead client's pending \
+      operations never complete, and only the survivors must make progress.
+      """)
 
   /// The victim.
   public let node: NodeID

@@ -15,11 +15,12 @@ struct DeploymentFault: HostFaultType {
     summary:
       "A new instance of a server starts while the old one still runs, as in a rolling update of "
       + "Kubernetes.",
-    semantics:
-      "The new instance has another host name, and runs the role's upgrade if there is one. "
-      + "Once it is ready, the old one is stopped gracefully and never returns. If the server is "
-      + "not ready, the deployment waits for that, at most until the fault ends. max_down does "
-      + "not count it.")
+    semantics: """
+      The new instance has another host name, and runs the role's upgrade command if there is one. \
+      Once it is ready, the old one is stopped gracefully and never returns. If the server is not \
+      ready, the deployment waits for that, at most until the fault ends. The node does not count \
+      towards faults.max_down.
+      """)
 
   let node: NodeID
   let values: ParameterValues

@@ -116,7 +116,7 @@ enum FaultScope: String, CaseIterable {
   static let parameter = FaultParameter(
     "scope", as: .name(noun: "scope", among: allCases.map(\.rawValue)),
     absence: .standard(.text(node.rawValue), node.rawValue),
-    meaning: "node, or domain for all possible victims in one of faults.domains")
+    meaning: "whether it hits one node, or all possible victims in one of faults.domains")
 
   /// What a profile says; kinds without the parameter hit one node.
   init(of values: ParameterValues) {

@@ -11,11 +11,13 @@ public struct FullDiskFault: PlainNodeFaultType {
   static let guide = FaultGuide(
     summary:
       "A disk is full: an fsync that needs a new sector fails (ENOSPC).",
-    semantics:
-      "Requires the sector model (disk: { model: \"sectors\" }). Sectors that were already "
-      + "written can be overwritten, and even a failing fsync flushes them. Data that found no "
-      + "space is lost with the process. When the fault ends there is space again, and the node "
-      + "restarts if it had stopped.")
+    semantics: """
+      A system written in Swift needs disk: { model: "sectors" } for this fault; real servers do \
+      not. Sectors that were already written can be overwritten, and an fsync that fails still \
+      writes those. Data for which there was no space is lost if the process ends. When the fault \
+      ends there is space again, and the node restarts if the error had stopped it. On a real \
+      server it is the write that fails, not the fsync.
+      """)
 
   /// The victim.
   public let node: NodeID

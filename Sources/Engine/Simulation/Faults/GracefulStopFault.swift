@@ -16,11 +16,12 @@ struct GracefulStopFault: NodeFaultType {
     summary:
       "A node's main process gets SIGTERM, and whatever is left after a grace period gets "
       + "SIGKILL.",
-    semantics:
-      "This is how Docker and Kubernetes stop a container; a role's stop_signal replaces "
-      + "SIGTERM. The program may exit with any code; that is not a finding. The node starts "
-      + "again when the fault has ended and its programs are gone. max_down counts it as down "
-      + "for at least the grace period.")
+    semantics: """
+      This is how Docker and Kubernetes stop a container; a role's stop_signal replaces SIGTERM. \
+      The program may exit with any code; that is not a finding. The node starts again when the \
+      fault has ended and its programs are gone. For at least the grace period the node counts \
+      towards faults.max_down, the limit on how many servers random faults take down at once.
+      """)
 
   let node: NodeID
   let period: Nanoseconds

@@ -13,19 +13,23 @@ struct HTTPErrorFault: HTTPFaultType {
         meaning: "the status code"),
       FaultParameter(
         "when", as: .name(noun: "moment", among: ["before", "after"]),
-        absence: .none("either, but before for a 4xx"),
-        meaning: "before or after the request takes effect"),
+        absence: .none("\"before\" for a 4xx; the seed chooses for a 5xx"),
+        meaning: "whether the error comes before or after the request takes effect"),
       FaultParameter(
         "retry_after", as: .duration,
-        absence: .none("1s to 5s for a 429, and for a 503 before the effect"),
+        absence: .none("1s to 5s or no header, depending on the status"),
         meaning: "the Retry-After header, rounded up to seconds"),
     ]
   static let guide: FaultGuide = FaultGuide(
     summary: "An HTTP request gets an error status, as from a load balancer or a rate limiter.",
-    semantics:
-      "If the key when is before, the server never sees the request. If it is after, the "
-      + "request takes effect and the error replaces the server's response. The error has a short "
-      + "JSON body and the header Orrery-Fault, and closes its connection.")
+    semantics: """
+      With when: "before", the server never sees the request. With when: "after", the request \
+      takes effect and the error replaces the server's response. If that key is not set, a 4xx \
+      status uses "before", and for a 5xx status the seed chooses. If retry_after is not set, a \
+      429 gets a Retry-After header of 1 to 5 s, and so does a 503 whose request the server never \
+      saw. Other errors get no such header. The error has a short JSON body and the header \
+      Orrery-Fault, and closes its connection.
+      """)
 
   let node: NodeID
   let values: ParameterValues

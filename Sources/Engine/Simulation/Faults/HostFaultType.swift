@@ -79,8 +79,8 @@ extension FaultParameter {
 
   /// The key that makes the steps of a rolling fault graceful stops.
   static let rollingGrace: FaultParameter = FaultParameter(
-    "grace", as: .duration, absence: .none("none, so each is killed"),
-    meaning: "for real servers, the grace period of a graceful-stop of each")
+    "grace", as: .duration, absence: .none("none, so each server is killed"),
+    meaning: "stops each real server gracefully, with this time from SIGTERM to SIGKILL")
 
   /// A key that takes any text.
   static func text(_ name: String, without absence: String, meaning: String) -> FaultParameter {

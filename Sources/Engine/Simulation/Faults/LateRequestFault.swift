@@ -13,11 +13,14 @@ struct LateRequestFault: HostFaultType {
     summary:
       "A request is held while its client retries, and reaches the server afterwards; this finds "
       + "missing idempotence and fencing.",
-    semantics:
-      "The victim is the server, the end that accepted the connection. The client's end is reset, "
-      + "as by a proxy that gives up. The server reads the request once it has answered the retry "
-      + "and up to six further requests of that client, or after 5 s without a retry, or at the "
-      + "heal. The fault strikes once, or not at all if no request comes before it ends.")
+    semantics: """
+      The victim is the server, the end that accepted the connection. The client's end is reset, \
+      as by a proxy that gives up. The held request reaches the server after the server has \
+      answered the retry and zero to five further requests of that client; the seed chooses how \
+      many. Orrery waits at most 5 s for the retry and 1 s for each further request, and then \
+      delivers the held request anyway. It also delivers it when the chaos phase ends. The fault \
+      strikes once, or not at all if no request comes before it ends.
+      """)
 
   let node: NodeID
   let values: ParameterValues

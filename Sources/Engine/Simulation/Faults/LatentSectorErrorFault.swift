@@ -7,16 +7,17 @@ public struct LatentSectorErrorFault: SectorFaultType {
   static let evidence = FaultEvidence.Effect.sectorsUnreadable
   static let scripted: [FaultParameter] = [
     .victim,
-    .place("which sector, modulo the amount written so far"),
+    .place("any number; it selects one of the sectors written so far"),
   ]
   static let guide = FaultGuide(
     summary:
       "One sector of a node's disk is unreadable until it is rewritten.",
-    semantics:
-      "Requires the sector model (disk: { model: \"sectors\" }). The error surfaces when "
-      + "recovery reads the journal, or on a partial write to the sector, which fails the next "
-      + "fsync. If recovery finds durable records unreadable, the node refuses to start and "
-      + "counts as down from then on.")
+    semantics: """
+      A system written in Swift needs disk: { model: "sectors" } for this fault; real servers \
+      cannot have it. The error shows when the node reads its journal at a restart. It also shows \
+      after a write to only a part of the sector: the next fsync then fails. If a restarting node \
+      cannot read synced records, it refuses to start and stays down.
+      """)
 
   /// The victim.
   public let node: NodeID

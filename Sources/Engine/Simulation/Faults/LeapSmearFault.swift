@@ -15,10 +15,11 @@ public struct LeapSmearFault: NodeFaultType {
   static let guide = FaultGuide(
     summary:
       "A wall clock runs slow for a while to absorb one leap second.",
-    semantics:
-      "The second is spread evenly over the fault's duration (lasts), which must be at least "
-      + "two seconds. The clock keeps the offset until the end of the chaos phase, or time "
-      + "synchronisation, corrects it. The monotonic clock and timers are unaffected.")
+    semantics: """
+      The second is spread evenly over the fault's duration, which must be at least two seconds. \
+      The clock keeps the offset until the chaos phase ends or time synchronisation corrects it. \
+      The monotonic clock and timers are unaffected.
+      """)
 
   /// The victim.
   public let node: NodeID

@@ -10,7 +10,7 @@ struct LookupFault: HostFaultType {
     .text("name", without: "all names", meaning: "the name that does not resolve"),
     FaultParameter(
       "error", as: .name(noun: "error", among: HostFault.LookupError.allCases.map(\.rawValue)),
-      absence: .standard(.text("servfail"), "servfail"), meaning: "servfail, nxdomain or timeout"),
+      absence: .standard(.text("servfail"), "servfail"), meaning: "how a lookup fails"),
   ]
   static let usualLength: Nanoseconds? = nil
   static let guide: FaultGuide = FaultGuide(

@@ -13,10 +13,12 @@ struct LostReplyFault: HostFaultType {
     summary:
       "A request takes effect, and the connection breaks before the reply arrives; this finds "
       + "unsafe retries.",
-    semantics:
-      "The victim is the server, the end that accepted the connection. The fault chooses among "
-      + "the kinds of request that it sees, so that frequent polls and heartbeats do not absorb "
-      + "it. It strikes once, or not at all if no request comes before it ends.")
+    semantics: """
+      The victim is the server, the end that accepted the connection. Orrery groups similar \
+      requests, mainly by their first words, such as POST /orders. It chooses a group however rare \
+      its requests are, so the fault is seldom wasted on a frequent poll or heartbeat. The fault \
+      strikes once, or not at all if no request comes before it ends.
+      """)
 
   let node: NodeID
   let values: ParameterValues

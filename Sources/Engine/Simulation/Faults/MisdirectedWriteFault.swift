@@ -7,16 +7,17 @@ public struct MisdirectedWriteFault: SectorFaultType {
   static let evidence = FaultEvidence.Effect.sectorsMisdirected
   static let scripted: [FaultParameter] = [
     .victim,
-    .place("which sectors, from and to, modulo the amount written so far"),
+    .place("any number; it selects the misdirected sector and where it lands"),
   ]
   static let guide = FaultGuide(
     summary:
       "The disk writes one sector to the wrong location and reports success.",
-    semantics:
-      "Requires the sector model (disk: { model: \"sectors\" }). It hits one sector of the "
-      + "next fsync during the fault: the intended sector keeps its old content, and another is "
-      + "overwritten. If recovery finds durable records corrupted, the node refuses to start "
-      + "and counts as down from then on.")
+    semantics: """
+      A system written in Swift needs disk: { model: "sectors" } for this fault; real servers \
+      cannot have it. It hits one sector of the next fsync during the fault: the intended sector \
+      keeps its old content, and another is overwritten. If a restarting node finds synced records \
+      corrupted, it refuses to start and stays down.
+      """)
 
   /// The victim.
   public let node: NodeID

@@ -13,10 +13,11 @@ public struct PauseFault: PlainNodeFaultType {
     summary:
       "A process is suspended while its clocks keep running; messages queue in a bounded "
       + "inbox and timers fire late.",
-    semantics:
-      "No handler runs. Arriving messages queue up to limits.inbox; further ones are dropped. "
-      + "Timers that expire during the pause fire right after it. An fsync in progress "
-      + "completes on time but is reported late. Nothing in memory or on disk is lost.")
+    semantics: """
+      The process handles no event. Arriving messages queue up to limits.inbox; further ones are \
+      dropped. Timers that expire during the pause fire right after it. An fsync in progress \
+      completes on time but is reported late. Nothing in memory or on disk is lost.
+      """)
 
   /// The victim.
   public let node: NodeID

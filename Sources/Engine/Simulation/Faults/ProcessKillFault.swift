@@ -11,11 +11,12 @@ struct ProcessKillFault: HostFaultType {
   static let guide: FaultGuide = FaultGuide(
     summary:
       "One process of a node gets SIGKILL, as from the OOM killer; the others keep running.",
-    semantics:
-      "The victim is more often a child than the main process, and more often one that has been "
-      + "working. If no process matches, the fault waits for one, at most until the fault ends. "
-      + "If the main process dies, the node restarts like a container, which is no finding; "
-      + "max_down does not count that.")
+    semantics: """
+      The seed chooses the process. It favours child processes over the main process, and busy \
+      processes over idle ones. If no process matches, the fault waits for one, at most until the \
+      fault ends. If the main process dies, the node restarts like a container, which is not a \
+      finding and does not count towards faults.max_down.
+      """)
 
   let node: NodeID
   let values: ParameterValues

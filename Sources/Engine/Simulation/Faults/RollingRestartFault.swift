@@ -13,11 +13,13 @@ public struct RollingRestartFault: FaultType {
   static let guide = FaultGuide(
     summary:
       "All servers restart one at a time, each after the previous one is back up.",
-    semantics:
-      "Scheduled in advance as one crash per server, in random order: written records "
-      + "survive. Each server is down for a random time (lasts), and the next goes down one gap "
-      + "after it returns. The schedule does not wait for a server whose start is delayed by a "
-      + "pause. Restarts after the end of the chaos phase are skipped.")
+    semantics: """
+      Each server crashes once, and its written records survive. A random fault takes the servers \
+      in random order, and keeps each down for a time within "lasts". The key "gap" is the time \
+      from one server's return to the next one's crash. All crashes are scheduled in advance, so \
+      they do not wait for a server whose start is delayed by a pause. Restarts after the end of \
+      the chaos phase are skipped.
+      """)
 
   /// The victim.
   public let node: NodeID

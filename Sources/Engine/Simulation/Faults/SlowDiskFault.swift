@@ -8,7 +8,7 @@ public struct SlowDiskFault: NodeFaultType {
   static let evidence = FaultEvidence.Effect.syncsSlowed
   private static let factorParameter = FaultParameter(
     "factor", as: .integer(2...1_000), absence: .standard(.integer(10), "10"),
-    meaning: "the maximum latency multiplier")
+    meaning: "the latency multiplier; a random fault draws it between 2 and this")
   static let drawn = [factorParameter]
   static let scripted: [FaultParameter] = [.victim, factorParameter]
   static let guide = FaultGuide(

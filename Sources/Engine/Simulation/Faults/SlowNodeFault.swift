@@ -22,11 +22,12 @@ public struct SlowNodeFault: NodeFaultType {
     summary:
       "A node needs a service time for every message, timer and fsync completion, so a queue "
       + "builds up.",
-    semantics:
-      "Events are processed one at a time in arrival order; a handler runs, and its messages "
-      + "are sent, when its service time has elapsed. Other events wait in the inbox, messages "
-      + "up to limits.inbox. Clocks and the disk keep their speed. When the fault ends, the "
-      + "backlog is processed at once, in order. Service times of overlapping faults add up.")
+    semantics: """
+      Events are processed one at a time in arrival order; a handler runs, and its messages are \
+      sent, when its service time has elapsed. Other events wait in the inbox, which holds at most \
+      limits.inbox messages. Clocks and the disk keep their speed. When the fault ends, the \
+      backlog is processed at once, in order. Service times of overlapping faults add up.
+      """)
 
   /// The victim.
   public let node: NodeID

@@ -13,24 +13,26 @@ public struct SyncErrorFault: NodeFaultType {
     FaultParameter(
       "caches", as: .names(noun: "page cache", among: PageCache.allCases.map(\.rawValue)),
       absence: .standard(.names(PageCache.allCases.map(\.rawValue)), "both"),
-      meaning: "which of dropped and kept can occur")
+      meaning: "what the page cache may do with the dirty pages; each fault draws one")
   ]
   static let scripted: [FaultParameter] = [
     .victim,
     FaultParameter(
       "cache", as: .name(noun: "page cache", among: PageCache.allCases.map(\.rawValue)),
       absence: .standard(.text(PageCache.dropped.rawValue), PageCache.dropped.rawValue),
-      meaning: "dropped or kept"),
+      meaning: "what the page cache does with the dirty pages"),
   ]
   static let guide = FaultGuide(
     summary:
       "Every fsync of a node's journal fails (EIO), and the page cache drops or keeps the "
       + "dirty pages.",
-    semantics:
-      "Requires the sector model (disk: { model: \"sectors\" }). Dropped pages are marked "
-      + "clean: later fsyncs succeed without them, reads return them until a power loss, and "
-      + "they never reach the disk. Kept pages are retried. When the fault ends, the node "
-      + "restarts if it had stopped.")
+    semantics: """
+      A system written in Swift needs disk: { model: "sectors" } for this fault; real servers do \
+      not. If the cache drops the pages, it marks them clean, so they never reach the disk \
+      although later fsyncs succeed. Reads still return their data until a power loss. If the \
+      cache keeps the pages, the next fsync tries to write them again. When the fault ends, the \
+      node restarts if the error had stopped it.
+      """)
 
   /// The victim.
   public let node: NodeID

@@ -20,11 +20,12 @@ public struct TimeSyncFailureFault: NodeFaultType {
   static let guide = FaultGuide(
     summary:
       "A node's time synchronisation stops, or follows a wrong source.",
-    semantics:
-      "Without false_by, the daemon gets no answer and the wall clock drifts freely. With it, "
-      + "the daemon disciplines the wall clock towards a time with a fixed offset. After the "
-      + "fault, the next synchronisation corrects the clock. The fault has no effect without "
-      + "clocks.sync.")
+    semantics: """
+      Without false_by, the node's time daemon (as in NTP) gets no answer, and the wall clock \
+      drifts freely. With false_by, the daemon steers the wall clock towards a time that is wrong \
+      by a fixed offset. After the fault, the next synchronisation corrects the clock. The fault \
+      has no effect without clocks.sync.
+      """)
 
   /// The victim.
   public let node: NodeID

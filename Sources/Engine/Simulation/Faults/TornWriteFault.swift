@@ -10,10 +10,12 @@ public struct TornWriteFault: PlainNodeFaultType {
     summary:
       "A power loss interrupts a sector write: the start of the sector is new, the rest is "
       + "old.",
-    semantics:
-      "Requires the sector model (disk: { model: \"sectors\" }). Each power loss during the "
-      + "fault tears one unsynced sector, if there is one. As in any power loss, a random "
-      + "subset of the other unsynced sectors survives. Synced data is unaffected.")
+    semantics: """
+      A system written in Swift needs disk: { model: "sectors" } for this fault; real servers do \
+      not. The fault causes no power loss itself, so combine it with "power-loss". Each power loss \
+      during the fault tears one unsynced sector, if there is one. As in any power loss, a random \
+      subset of the other unsynced sectors survives. Synced data is unaffected.
+      """)
 
   /// The victim.
   public let node: NodeID

@@ -10,16 +10,18 @@ public struct TwinsFault: PlainNodeFaultType {
   static let evidence = FaultEvidence.Effect.messagesToTwins
   static let isPromised = false
   static let guide = FaultGuide(
-    summary:
-      "A server runs as two copies with one identity; outside the fault model of most "
-      + "protocols.",
-    semantics:
-      "The running process is cloned with its journal and timers. Each message to that "
-      + "identity reaches one copy at random, and both reply under the same name. Invariants "
-      + "observe only the original, because the copies contradict each other by design; what is "
-      + "checked is the effect on the cluster. Pauses and slow-node faults hit both copies. A "
-      + "crash or the end of the fault removes the clone. Other nodes, links and clocks are "
-      + "unaffected, and clients are never cloned.")
+    summary: """
+      A server runs as two copies with one identity, which most protocols are not designed to \
+      survive.
+      """,
+    semantics: """
+      The running process is cloned with its journal and timers. Each message to that identity \
+      reaches one copy at random, and both reply under the same name. Invariants observe only the \
+      original, because the copies contradict each other by design. They still check what the two \
+      copies do to the rest of the cluster. Pauses and slow-node faults hit both copies. A crash \
+      or the end of the fault removes the clone. Other nodes, links and clocks are unaffected, and \
+      clients are never cloned.
+      """)
 
   /// The victim.
   public let node: NodeID

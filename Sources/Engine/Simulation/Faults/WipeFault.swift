@@ -10,16 +10,18 @@ public struct WipeFault: PlainNodeFaultType {
   static let evidence = FaultEvidence.Effect.journalsWiped
   static let isPromised = false
   static let guide = FaultGuide(
-    summary:
-      "A machine fails and returns with an empty disk; outside the fault model of most "
-      + "protocols.",
-    semantics:
-      "The process dies, its journal loses every record, synced or not, and it restarts when "
-      + "the fault ends. Links, clocks and other nodes are unaffected. max_down does not count "
-      + "it. A protocol without reconfiguration does not promise to survive it, so its "
-      + "violations are outside the contract. The node keeps its identity but not its state: "
-      + "invariants forget its own promises, such as a vote, and check the effect on the "
-      + "cluster.")
+    summary: """
+      A machine fails and returns with an empty disk, which most protocols are not designed to \
+      survive.
+      """,
+    semantics: """
+      The process dies, its journal loses every record, synced or not, and it restarts when the \
+      fault ends. Links, clocks and other nodes are unaffected. The node does not count towards \
+      faults.max_down. A protocol without reconfiguration does not promise to survive a wipe, so a \
+      violation after one need not be a bug. The node keeps its identity but not its state. The \
+      invariants no longer hold it to its earlier promises, such as a vote, but they still check \
+      the cluster as a whole.
+      """)
 
   /// The victim.
   public let node: NodeID

@@ -28,7 +28,7 @@ struct FaultReference: Encodable {
     let lengths: String? = kind.usualLength.map(DurationText.format).map { "[\($0), \($0)]" }
     let choosesNodes: Bool = ![.cut, .clog, .rollingRestart, .rollingUpgrade].contains(kind)
     let victims: String =
-      choosesNodes ? "the nodes that can be hit" : "accepted, but the random nemesis ignores it"
+      choosesNodes ? "the nodes that can be hit" : "ignored under the default, nemesis: \"random\""
     semantics = kind.guide.semantics
     random =
       [
