@@ -62,6 +62,8 @@ public struct Scenario: Sendable {
   package internal(set) var extremes: ExtremesSection?
   /// Whether a stress or an extreme value applies, so that a backlog may outlast the quiet phase.
   package internal(set) var isIntensified: Bool = false
+  /// The stress that `faults.stress` names, if the scenario lacks the fault that it needs.
+  package internal(set) var idleStress: String?
 
   /// The run that the file keeps, if it is a capsule.
   @Boxed public private(set) var capsule: Capsule?

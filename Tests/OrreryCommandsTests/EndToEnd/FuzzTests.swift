@@ -62,6 +62,12 @@ import Testing
     #expect(result.errors.contains("stopped: nothing new for"))
   }
 
+  @Test func `a named stress that cannot apply is no pass`() throws {
+    let result = try workbench.orrery("fuzz raft/steady?faults.stress=heavy-loss --seed 1 --runs 2")
+    #expect(result.code == 2 && result.output.contains("the stress heavy-loss does nothing"))
+    #expect(try workbench.orrery("fuzz raft/steady?faults.stress=none --seed 1 --runs 2").code == 0)
+  }
+
   @Test func `a campaign counts the behaviours of its runs`() throws {
     let result = try workbench.orrery("fuzz raft/steady --seed 1 --runs 2 --verbose")
     #expect(result.output.contains("distinct behaviours"))

@@ -178,6 +178,7 @@ extension Scenario {
     let applied = possible.contains(stress) ? stress : .none
     var scenario = try Scenario(applied.edited(self), in: source, isLegacy: false)
     (scenario.isIntensified, scenario.unstressedDocument) = (applied != .none, document)
+    scenario.idleStress = applied == stress ? nil : stress.rawValue
     return scenario
   }
 }

@@ -24,7 +24,8 @@ enum ServerRule: Int, RuleName {
     case .recovers:
       Rule(
         "server-recovers", "a server that was killed or lost power becomes ready again",
-        because: "A server that cannot start from its own files has lost all that they held.")
+        because:
+          "A server that does not become ready again serves nobody until an operator repairs it.")
     case .servesAgain:
       Rule(
         "serves-again", "every client is served again after the faults have healed",

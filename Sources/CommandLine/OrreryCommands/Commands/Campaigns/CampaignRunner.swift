@@ -127,7 +127,7 @@ struct CampaignRunner {
       files[$0].runsServers && files[$0].scenario.simulatesExt4
     }
     review.omissions = omissions + (Interrupt.isRequested ? ["the campaign was interrupted"] : [])
-    review.omissions += servers.edits.omissions
+    review.omissions += servers.edits.omissions + scenarios.compactMap { files[$0].stressOmission }
     return review
   }
 
@@ -224,5 +224,14 @@ struct CampaignRunner {
     StandardError.write(
       "\(Program.name) fuzz \(names): \(header.seeds), "
         + "\(TextLayout.counted(header.jobs, noun: "job"))\n")
+  }
+}
+
+extension ScenarioFile {
+  /// Says that the named stress cannot apply; with `varies`, some variant may have the fault that it needs.
+  fileprivate var stressOmission: String? {
+    guard let stress = scenario.idleStress, scenario.variations.isEmpty else { return nil }
+    return
+      "the stress \(stress) does nothing in \(scenario.name), which lacks the fault that it intensifies"
   }
 }
