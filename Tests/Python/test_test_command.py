@@ -254,3 +254,13 @@ def test_defaults_are_no_deprecated_spelling(lab):
 ])
 def test_what_a_lone_test_cannot_have_is_refused(lab, more, message):
     assert message in alone(lab, "true", 65, **more)
+
+
+def test_a_plugin_that_replaces_the_totals_of_pytest_fails_no_test(lab):
+    lab.write("pretty_mock.py", "from _pytest.terminal import TerminalReporter as Reporter\n"
+              "Reporter.summary_stats = Reporter.short_test_summary = lambda self: None")
+    (lab.folder / "mock-0.dist-info").mkdir()
+    lab.write("mock-0.dist-info/METADATA", "Name: mock\nVersion: 0\n")
+    lab.write("mock-0.dist-info/entry_points.txt", "[pytest11]\npretty = pretty_mock\n")
+    lab.write("test_one.py", "def test_one(): pass")
+    assert "1 passed" in lab.orrery("test --jobs 1 --runs 1 -- /usr/bin/python3 -m pytest", PATH=PATH)

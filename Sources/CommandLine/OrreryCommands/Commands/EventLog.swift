@@ -33,7 +33,7 @@ struct EventLog {
   /// One event on one line.
   static func line(_ event: TraceEvent) -> String {
     let number = TextLayout.paddedLeft(event.id.description, to: 7)
-    let time = TextLayout.paddedLeft(event.instant.description, to: 13)
+    let time = " " + TextLayout.paddedLeft(event.instant.description, to: 12)
     let cause = TextLayout.padded("<\(event.cause)", to: 8)
     return "\(number)\(time)  \(cause) \(event.text)"
   }

@@ -21,9 +21,9 @@ extension Pytest {
   /// The environment variable that makes pytest name each test as it begins, and list the outcomes in its summary.
   ///
   /// A verbosity of 1 would do, but 2 still leaves 1 after a `-q` in a script. Since pytest 8 the names have a setting
-  /// of their own, which no `-q` changes.
+  /// of their own, which no `-q` changes. The plugin pytest-pretty would replace the summary and the totals.
   static var variables: [RunnerVariable] {
-    let options: String = "--verbosity=2 -o verbosity_test_cases=1 \(summaryOption)"
+    let options: String = "--verbosity=2 -o verbosity_test_cases=1 -p no:pretty \(summaryOption)"
     return [RunnerVariable(name: "PYTEST_ADDOPTS", value: options)]
   }
 

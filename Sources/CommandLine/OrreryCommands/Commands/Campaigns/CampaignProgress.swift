@@ -142,14 +142,18 @@ struct CampaignProgress {
     let seconds = max(0.001, now.timeIntervalSince(began))
     let perSecond: Double = Double(result.runs - earlierRuns) / seconds
     let rate: String = perSecond < 1 ? "\(Int(perSecond * 60))/min" : "\(Int(perSecond))/s"
-    let target = extent.runLimit.map { " of \(TextLayout.grouped($0))" } ?? ""
+    let runs: String =
+      extent.runLimit.map {
+        "\(TextLayout.grouped(result.runs)) of \(TextLayout.counted($0, noun: "run"))"
+      }
+      ?? TextLayout.counted(result.runs, noun: "run")
     let rest = extent.deadline.map { "  \(Int(max(0, $0.timeIntervalSince(now)))) s left" } ?? ""
     if let cluster, now.timeIntervalSince(lastRun.end) >= Self.slowRun {
       let found: String = result.groups.isEmpty ? "" : "findings \(result.groups.count)  "
-      return "\(clock)  \(TextLayout.grouped(result.runs))\(target) runs  \(found)\(cluster)"
+      return "\(clock)  \(runs)  \(found)\(cluster)"
     }
     let behaviours: Int = result.behaviours.count
-    return "\(clock)  \(TextLayout.grouped(result.runs))\(target) runs (\(rate))  "
+    return "\(clock)  \(runs) (\(rate))  "
       + (behaviours == 0 ? "" : "behaviours \(TextLayout.grouped(behaviours))  ")
       + "findings \(result.groups.count)\(rest)"
   }

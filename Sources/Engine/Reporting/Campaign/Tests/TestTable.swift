@@ -152,11 +152,11 @@ package struct TestTable {
         })
   }
 
-  /// How many of the named tests have met a stall in some run.
-  package var stalled: Int { tests.count { $0.tally.stalled != nil } }
+  /// How many of the named tests have met a stall in some run, without those that are always skipped.
+  package var stalled: Int { tests.count { $0.standing != .skipped && $0.tally.stalled != nil } }
 
-  /// How many of the named tests have met a fault in some run.
-  package var faulted: Int { tests.count { $0.tally.faulted != nil } }
+  /// The same for faults.
+  package var faulted: Int { tests.count { $0.standing != .skipped && $0.tally.faulted != nil } }
 
   /// The number of runs that were to run a test, which are all but the focused runs that left it out.
   package func runs(of test: Test) -> Int { max(0, runs - (test.tally.leftOut ?? 0)) }
