@@ -119,8 +119,9 @@ def properties(protocol: Node, page: str) -> Iterator[str]:
                   + (f"So are those of the systems that it contains: {', '.join(others)}. " if others else "")
                   + f"`orrery list rules {protocol['name']}` prints the definition of each.")
     if reference["checkers"]:
-        yield wrapped("Checkers judge what the clients saw. By default a run applies those that its workload and "
-                      "settings promise. To apply another, name it in `check.always` or `check.eventually`.")
+        yield wrapped("Checkers judge what the clients saw. By default, a checker runs if the system is meant to "
+                      "guarantee its property with the scenario's workload and options. To run it in other scenarios "
+                      "too, name it in `check.always` or `check.eventually`.")
         yield table(("checker", "what it requires"),
                     [(f"`{checker['name']}`", checker["summary"]) for checker in reference["checkers"]])
 
