@@ -121,7 +121,8 @@ def properties(protocol: Node, page: str) -> Iterator[str]:
     if reference["checkers"]:
         yield wrapped("Checkers judge what the clients saw. By default, a checker runs if the system is meant to "
                       "guarantee its property with the scenario's workload and options. To run it in other scenarios "
-                      "too, name it in `check.always` or `check.eventually`.")
+                      "too, name it in `check.always` or `check.eventually`. Such a list "
+                      "[replaces the default one](../reference/scenarios.md#check).")
         yield table(("checker", "what it requires"),
                     [(f"`{checker['name']}`", checker["summary"]) for checker in reference["checkers"]])
 
