@@ -85,6 +85,8 @@ import Testing
       ("list kafka", 0, "log-broker/promises"),
       ("list protocols kafka", 0, "min_insync_replicas"),
       ("list protocols etcd", 0, "orrery new cluster etcd"),
+      ("list workloads", 64, "orrery list protocols programs"),
+      ("list protocols programs", 0, "lin-kv"),
       ("list rules no-data-loss", 0, "check.data_loss=fail"),
       ("list rules linearizable", 0, "raft/linearizable"),
       ("check h.edn --consistency snapshot", 64, #"did you mean "snapshot-isolation"?"#),

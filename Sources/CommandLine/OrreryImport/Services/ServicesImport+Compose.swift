@@ -202,7 +202,7 @@ extension ServicesImport {
     -> CommandFailure
   {
     caller.failure(
-      "the installed \(title) cannot stand in for \(service.name): \(obstacle)",
+      "the installed \(title) cannot replace \(service.name): \(obstacle)",
       "change that, or run docker pull \(service.image)")
   }
 

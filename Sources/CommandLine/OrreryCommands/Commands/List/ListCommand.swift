@@ -50,6 +50,11 @@ struct ListCommand {
     let hasProtocols: Bool = isByProtocol || kind == .scenarios
     pointer =
       hasProtocols && !isProtocol ? rest.first.flatMap { ProductPointer($0, in: families) } : nil
+    if words.first == "workloads" {
+      throw Self.misuse(
+        "each protocol has its own workloads",
+        hint: "\(Program.name) list protocols programs shows those for real servers")
+    }
     if rest.count > 1 {
       let kinds = Kind.allCases.map(\.rawValue)
       throw Self.misuse(

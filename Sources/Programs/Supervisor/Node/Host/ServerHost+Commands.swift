@@ -86,7 +86,7 @@ extension SupervisedProgram {
     if let replies {
       _ = kernel.addCommand(writingTo: replies.reading)
       kernel.streams.connect(input, toCommand: number)
-      kernel.table.processes.last?.traits.snapshotObstacle = "a driver has a stand-in"
+      kernel.table.processes.last?.traits.snapshotObstacle = "a second copy of a driver is running"
     }
     return number
   }
