@@ -47,7 +47,8 @@ import Testing
       let hint = try bench.orrery("new cluster \(name)", by: program).output
       let words: [Substring] = hint.split(separator: " ")
       let path: Substring = words.first(where: { $0.hasSuffix(".json5") }) ?? "nothing"
-      let scenario = try bench.read(String(path))
+      #expect(hint.contains("cd \(name)\n"), "\(hint)")
+      let scenario = try bench.read("\(name)/\(path)")
       // Their guides mend the bug and run the scenario again, so it cannot expect a finding.
       let isMended = ["app", "tutorial"].contains(name)
       #expect(isMended || scenario.contains("expect: { finding:"), "\(hint)")

@@ -46,6 +46,11 @@ def listed(names: Iterable[str]) -> str:
     return ", ".join(f"`{name}`" for name in names)
 
 
+def capitalised(sentence: str) -> str:
+    """Leaves a sentence alone that begins with a key such as `min_quorum`."""
+    return re.sub(r"^[a-z](?=[a-z'-]*[ ,])", lambda letter: letter[0].upper(), sentence)
+
+
 def allowed(key: Node) -> str:
     text: str = key["allowed"]
     if choice := re.fullmatch(r"(list of )?([\w-]+(?:, [\w-]+)+)", text):
@@ -108,16 +113,18 @@ def settings(protocol: Node, count: Node, page: str, old: str) -> Iterator[str]:
     yield keys_table("key of `clients`", client_keys(reference["workloads"], count), old)
 
 
-def properties(protocol: Node, page: str) -> Iterator[str]:
+def properties(protocol: Node, rules: dict[str, str], page: str) -> Iterator[str]:
     reference = protocol["reference"]
     parts = [part for part in embedded(reference, page) if part.invariants]
     foreign = tuple(prefix for part in parts for prefix in part.invariants)
     names = [name for name in reference["invariants"] if not name.startswith(foreign)]
     own = [name for name in names if "-raft-" not in name]
     others = [f"[{part.title}]({part.page})" for part in parts] + ["[Raft](raft.md)"] * (own != names)
-    yield wrapped(f"These invariants are checked during a run: {listed(own)}. "
+    yield wrapped("These invariants are checked during a run. "
                   + (f"So are those of the systems that it contains: {', '.join(others)}. " if others else "")
-                  + f"`orrery list rules {protocol['name']}` prints the definition of each.")
+                  + f"`orrery list rules {protocol['name']}` also says why each matters.")
+    yield table(("invariant", "what it requires"),
+                [(f"`{name}`", capitalised(rules[f"{protocol['name']}/{name}"])) for name in own])
     if reference["checkers"]:
         yield wrapped("Checkers judge what the clients saw. By default, a checker runs if the system is meant to "
                       "guarantee its property with the scenario's workload and options. To run it in other scenarios "
@@ -127,15 +134,16 @@ def properties(protocol: Node, page: str) -> Iterator[str]:
                     [(f"`{checker['name']}`", checker["summary"]) for checker in reference["checkers"]])
 
 
-def scenarios(folder: str) -> Iterator[str]:
+def scenarios(folder: str, summaries: dict[str, str]) -> Iterator[str]:
     root = ROOT / "Scenarios" / folder
     names = sorted(file.relative_to(root).with_suffix("").as_posix() for file in root.rglob("*.json5"))
     bugs = [name.removeprefix("defects/") for name in names if name.startswith("defects/")]
     plain = [name for name in names if not name.startswith("defects/")]
     yield wrapped(f"These scenarios come with Orrery: {listed(plain)}. Run one with "
                   f"`orrery fuzz {folder}/NAME --runs 200`; `orrery list scenarios {folder}` says what each does.")
-    yield wrapped(f"These known bugs can be switched on, as in `system.defects: [\"{bugs[0]}\"]`: {listed(bugs)}. "
+    yield wrapped(f"These known bugs can be switched on, as in `system.defects: [\"{bugs[0]}\"]`. "
                   f"Each has a scenario that finds it, `{folder}/defects/NAME`.")
+    yield table(("known bug", "what goes wrong"), [(f"`{bug}`", summaries[f"{folder}/defects/{bug}"]) for bug in bugs])
 
 
 def system_pages(orrery: str, schema: Node, folder: Path) -> dict[Path, str]:
@@ -147,14 +155,20 @@ def system_pages(orrery: str, schema: Node, folder: Path) -> dict[Path, str]:
         matches: list[Node] = printed(orrery, "list", "protocols", name, "--json")["protocols"]
         return next(match for match in matches if match["name"] == name)
 
+    @cache
+    def summaries(kind: str) -> dict[str, str]:
+        return {item["name"]: item["summary"] for item in printed(orrery, "list", kind, "--json")[kind]}
+
     def rewritten(section: re.Match[str], page: str) -> str:
         kind, name = section["kind"], section["name"]
         if kind == "scenarios":
-            parts = scenarios(name)
+            if not any(scenario.startswith(f"{name}/") for scenario in summaries("scenarios")):
+                return section[0]
+            parts = scenarios(name, summaries("scenarios"))
         elif name not in available:
             return section[0]
         elif kind == "properties":
-            parts = properties(protocol(name), page)
+            parts = properties(protocol(name), summaries("rules"), page)
         else:
             count = of_protocol(schema, name)[1]["properties"]["count"]
             parts = settings(protocol(name), count, page, section["body"])
