@@ -20,7 +20,7 @@ COLUMNS = 120
 
 
 class Part(NamedTuple):
-    """A system that others embed. Its own page explains its options, and lists its invariants."""
+    """A system that others embed. Its own pages explain its options, and list its invariants."""
     title: str
     page: str
     settings: str
@@ -30,8 +30,9 @@ class Part(NamedTuple):
 
 PARTS = [
     Part("the log", "log.md", "log-settings.md#settings", ("log",), ("log-",)),
-    Part("the database", "replication.md", "replication.md#settings", ("database",), ("database-",)),
-    Part("the stream job", "streams.md", "streams.md#settings", ("job", "runtime"), ("streams-", "new-streams-")),
+    Part("the database", "replication.md", "replication-settings.md#settings", ("database",), ("database-",)),
+    Part("the stream job", "streams.md", "streams-settings.md#settings", ("job", "runtime"),
+         ("streams-", "new-streams-")),
     Part("the batch jobs", "batch.md", "batch.md#settings", ("batch",), ("batch-",)),
     Part("the storage engine", "storage-engine.md", "storage-engine.md#settings", ("storage",), ())]
 
@@ -89,7 +90,8 @@ def client_keys(workloads: list[Node], count: Node) -> list[Node]:
 
 def embedded(reference: Node, page: str) -> list[Part]:
     sections = {key["name"].split(".")[0] for key in reference["options"] if "." in key["name"]}
-    return [part for part in PARTS if part.page != page and sections & set(part.sections)]
+    return [part for part in PARTS
+            if page not in (part.page, part.settings.partition("#")[0]) and sections & set(part.sections)]
 
 
 def settings(protocol: Node, count: Node, page: str, old: str) -> Iterator[str]:
