@@ -130,7 +130,9 @@ def properties(protocol: Node, rules: dict[str, str], page: str) -> Iterator[str
     if reference["checkers"]:
         yield wrapped("Checkers judge what the clients saw. By default, a checker runs if the system is meant to "
                       "guarantee its property with the scenario's workload and options. To run it in other scenarios "
-                      "too, name it in `check.always` or `check.eventually`. Such a list "
+                      "too, name it in `check.always`. A checker that needs the whole run, including the time after "
+                      "the faults heal, goes in `check.eventually` instead. If you choose the wrong list, the error "
+                      "names the checkers that it accepts. Each list "
                       "[replaces the default one](../reference/scenarios.md#check).")
         yield table(("checker", "what it requires"),
                     [(f"`{checker['name']}`", checker["summary"]) for checker in reference["checkers"]])
