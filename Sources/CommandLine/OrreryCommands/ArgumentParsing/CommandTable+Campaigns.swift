@@ -184,8 +184,9 @@ extension CommandSpecification {
       .flag(
         .noWaivers,
         help:
-          "Also check the invariants that are normally switched off for a known bug, because it breaks "
-          + "them on purpose."),
+          "Check every invariant. By default, some known bugs switch off an invariant that would catch "
+          + "them at their first step, so that the run goes on until another check finds the harm they do."
+      ),
       .flag(.markdown, help: "Print a Markdown table."),
     ],
     example: "\(Program.name) zoo raft --starts 1")

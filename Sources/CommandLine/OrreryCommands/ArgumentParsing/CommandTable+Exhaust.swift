@@ -24,8 +24,9 @@ extension CommandSpecification {
       .value(
         .ignored, "FATE", .choice(["consumed", "kept"]),
         help:
-          "Whether a message that its recipient ignores leaves an unordered network (consumed) or stays "
-          + "in it (kept), which gives fewer states. The model sets the default."),
+          "What happens in an unordered network to a message that its recipient ignores: it is removed "
+          + "(consumed), or stays in the network (kept). With kept there are fewer states to search, since "
+          + "ignoring a message does not lead to a new state. The model sets the default."),
       .value(
         .symmetry, "NODES", .several(["none", "servers", "clients"]),
         help: "The nodes that are interchangeable."),

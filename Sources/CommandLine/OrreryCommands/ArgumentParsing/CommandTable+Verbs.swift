@@ -264,7 +264,8 @@ extension CommandSpecification {
         help:
           "A benchmark to run instead of the default one. 'check [FOLDER]' times the history checkers; "
           + "FOLDER is the test_data folder of Porcupine, a linearizability checker. 'workers [SCENARIO]' "
-          + "compares the speed of a campaign with that of the same runs made without its coordinator."
+          + "measures the overhead of a campaign: it times the same runs once as a campaign, which hands "
+          + "seeds to worker processes and collects their results, and once in independent processes."
       )
     ],
     options: [

@@ -41,7 +41,7 @@ struct Register: StateMachine {
   private var primary: NodeID { configuration.members.nodes[0] }
   var isPrimary: Bool { id == primary }
 
-  /// What may be on the disk since a crash is not promised to be: it is synced first.
+  /// Syncs the journal first, because records recovered after a crash may not be durable yet.
   mutating func start(_ effects: inout Effects<Message>) {
     effects.syncJournal()
     if isPrimary { effects.setTimer(Timer.resend, after: .milliseconds(20)) }
