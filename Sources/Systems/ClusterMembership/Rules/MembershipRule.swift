@@ -16,16 +16,24 @@ enum MembershipRule: Int, RuleName {
     switch self {
     case .completeness:
       Rule(
-        "membership-completeness", "in the end no member has a server as live that is gone",
+        "membership-completeness",
+        "at the end of the run, no member considers a server live that is down or has left",
         because: "Requests and replicas keep going to a server that will never answer.")
     case .eventualAccuracy:
       Rule(
-        "membership-eventual-accuracy", "in the end every member has every other one as live",
+        "membership-eventual-accuracy",
+        """
+        at the end of the run, every member considers every other member live (alive or suspect, \
+        but not dead)
+        """,
         because: "False positives cannot be avoided, so each must be corrected after the heal.")
     case .convergence:
       Rule(
         "membership-convergence",
-        "in the end every member has every other one as alive, at its current incarnation",
+        """
+        at the end of the run, every member records every other member as alive, not suspect, \
+        and with that member's current incarnation
+        """,
         because: "A suspicion that lingers becomes a verdict, and an old incarnation admits one.")
     case .strongAccuracy:
       Rule(
@@ -34,17 +42,21 @@ enum MembershipRule: Int, RuleName {
     case .detectionBound:
       Rule(
         "membership-detection-bound",
-        "every member has a crashed one as dead within detection_bound of the crash",
+        """
+        within detection_bound of a crash, every member that has been running since before it \
+        considers the crashed server dead
+        """,
         because: "No failover starts before the failure is detected.")
     case .inputs:
       Rule(
-        "membership-inputs", "a member handles every message and timer, and acts only on those",
+        "membership-inputs",
+        "a member discards no message or timer event, and acts only in response to one",
         because: "A message that is discarded may be a refutation, or the heartbeat of a live peer."
       )
     case .schedule:
       Rule(
         "membership-schedule",
-        "no periodic task runs early, and after the heal no task or timeout is overdue",
+        "no periodic task runs early, and after the faults heal, no task or timeout is overdue",
         because: "Detection time, false positives and load all follow from these intervals.")
     case .answer:
       Rule(
@@ -62,38 +74,61 @@ enum MembershipRule: Int, RuleName {
     case .precedence:
       Rule(
         "swim-precedence",
-        "a view takes exactly the updates that are newer by incarnation, and then by status",
+        """
+        a member applies exactly those updates that have a higher incarnation than its record, \
+        or the same incarnation and an overriding status (such as suspect over alive); a \
+        suspicion never revives a server that is dead or has left
+        """,
         because: "Gossip arrives late and out of order. A stale update must not undo a refutation.")
     case .refutation:
       Rule(
         "swim-refutation",
-        "a member raises its incarnation exactly when it hears a record that overrides its own",
+        """
+        a member raises its incarnation when, and only when, it must refute an update about \
+        itself, such as a suspicion
+        """,
         because: "Only a higher incarnation clears a suspicion, and only the suspect may issue one."
       )
     case .probing:
       Rule(
         "swim-probing",
-        "live members are probed in turn, directly and then through relays, with fresh numbers",
+        """
+        a member probes the live members in turn, first directly and then, if no ack arrives, \
+        through other members; every ping has a new sequence number
+        """,
         because: "The turns bound detection time, and relays keep one bad link from causing it.")
     case .replies:
       Rule(
-        "swim-replies", "a ping gets an ack; a ping-req gets a ping, and then its ack or a nack",
+        "swim-replies",
+        """
+        a member answers a ping with an ack; if it is asked to probe for another member \
+        (ping-req), it pings the target and relays the ack, or sends a nack if none arrives
+        """,
         because: "A missing ack accuses a healthy member, and an invented one hides a dead member.")
     case .suspicion:
       Rule(
         "swim-suspicion",
-        "exactly the failed probes raise a suspicion, and exactly its timeout makes it a verdict",
+        """
+        a member raises a suspicion when, and only when, a probe fails, and declares the suspect \
+        dead when, and only when, the suspicion times out
+        """,
         because: "The timeout is the suspect's chance to refute.")
     case .dissemination:
       Rule(
         "swim-dissemination",
-        "each update is sent up to the retransmit limit, the least transmitted first",
+        """
+        a member gossips each update until it reaches the retransmit limit, and prefers the \
+        updates that it has sent least often
+        """,
         because: "Too few transmissions leave members uninformed, and too many delay newer updates."
       )
     case .antiEntropy:
       Rule(
         "swim-anti-entropy",
-        "push-pull exchanges whole views, with alive members and, to reconnect, with dead ones",
+        """
+        in a push-pull, two members exchange their whole views; a member starts one with an \
+        alive member, or with a dead one in order to reconnect
+        """,
         because: "Gossip ends, so only push-pull repairs what a partition or a restart has lost.")
     case .tenure:
       Rule(

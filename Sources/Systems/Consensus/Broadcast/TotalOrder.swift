@@ -10,28 +10,42 @@ enum BroadcastRule: Int, RuleName {
     switch self {
     case .totalOrder:
       Rule(
-        "broadcast-total-order", "all replicas deliver the same proposal at each position",
+        "broadcast-total-order",
+        "all replicas apply the same entry at each position of the log",
         because: "Replicas that execute different proposals, or another order, diverge.")
     case .integrity:
       Rule(
-        "broadcast-integrity", "a running replica delivers each position once, and without a gap",
+        "broadcast-integrity",
+        """
+        between restarts, a replica applies log entries in order, and neither skips nor repeats \
+        one
+        """,
         because: "A skipped or repeated position changes the state at this replica alone.")
     case .validity:
       Rule(
-        "broadcast-validity", "every delivered proposal is a no-op, or was sent by its client",
+        "broadcast-validity",
+        "every log entry that a replica applies is a no-op, or a request that a client really sent",
         because: "Replicas could agree on what nobody has asked for.")
     case .agreement:
       Rule(
         "broadcast-agreement",
-        "after the heal every live replica delivers what any replica had delivered by then",
+        """
+        by the end of the run, every live replica has applied all log entries that any replica \
+        had applied before the faults healed
+        """,
         because: "A replica that stays behind is one failure less that the cluster survives.")
     case .state:
       Rule(
-        "broadcast-state", "a restored store and session table are those of their position",
+        "broadcast-state",
+        """
+        a snapshot that a replica restores has exactly the data and client sessions that result \
+        from applying the log up to the snapshot's last entry
+        """,
         because: "A snapshot stands for the proposals that the replica will never deliver.")
     case .replies:
       Rule(
-        "broadcast-replies", "a client gets a result only after its request was delivered",
+        "broadcast-replies",
+        "a client gets a result only after a replica has applied the log entry with its request",
         because: "A result without a position in the order can be lost with its replica.")
     }
   }

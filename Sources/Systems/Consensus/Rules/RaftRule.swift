@@ -25,7 +25,11 @@ public enum RaftRule: Int, RuleName {
           "A leader only adds to its log: what it removes may have been counted as committed.")
     case .logMatching:
       Rule(
-        "log-matching", "logs with an entry of the same index and term are equal up to it",
+        "log-matching",
+        """
+        if two logs have an entry with the same index and term, they are identical up to that \
+        entry
+        """,
         because:
           "Logs that share an entry must share all before it: a leader that compares one entry "
           + "relies on that for the rest.")
@@ -44,7 +48,11 @@ public enum RaftRule: Int, RuleName {
           """)
     case .monotoneTerm:
       Rule(
-        "monotone-term", "a term that was told never goes back, not even after a restart",
+        "monotone-term",
+        """
+        a server's term never decreases; after a restart it is at least the highest term that \
+        the server has sent in a message
+        """,
         because: Self.deceived)
     case .monotoneCommit:
       Rule(
@@ -52,11 +60,13 @@ public enum RaftRule: Int, RuleName {
         because: Self.deceived)
     case .monotoneApplied:
       Rule(
-        "monotone-applied", "what was applied grows, and never beyond what is committed",
+        "monotone-applied",
+        "a running server's applied index never decreases, and never exceeds its commit index",
         because: Self.deceived)
     case .oneVotePerTerm:
       Rule(
-        "one-vote-per-term", "a server votes for one candidate a term, across restarts",
+        "one-vote-per-term",
+        "a server votes for at most one candidate in each term, even if it restarts",
         because: """
           A vote must be on disk before it is sent. A server that votes twice in a term lets \
           two candidates each reach a majority.
@@ -78,23 +88,33 @@ public enum RaftRule: Int, RuleName {
           """)
     case .electionRestriction:
       Rule(
-        "election-restriction", "a server votes only for a candidate whose log is up to date",
+        "election-restriction",
+        "a server votes only for a candidate whose log is at least as up to date as its own",
         because:
           "A vote goes only to a candidate whose log is at least as up to date as the voter's: a majority "
           + "has every committed entry, so whoever wins has it as well.")
     case .catchUp:
       Rule(
-        "catch-up", "after the heal every live server commits what was committed by then",
+        "catch-up",
+        """
+        by the end of the run, every live server has committed all entries that were committed \
+        before the faults healed
+        """,
         because: "A follower that never catches up is one copy fewer than clients were promised.")
     case .equalState:
       Rule(
-        "equal-state", "a server has the state that its entries give, each applied once",
+        "equal-state",
+        "a server's state equals the result of applying its committed entries once each, in order",
         because:
           "Replicas are copies as long as each applies the same commands once and in order: one that does "
           + "not answers differently from then on, though its log is right.")
     case .countedCopies:
       Rule(
-        "counted-copies", "a leader counts only acknowledgements that are true",
+        "counted-copies",
+        """
+        a leader counts a follower as storing an entry only if that follower does store it, and \
+        counts no reply to a heartbeat that it has not sent
+        """,
         because: """
           A leader commits by its followers' match indexes, and serves reads by their heartbeat \
           replies. A wrong count commits an entry that no quorum has.

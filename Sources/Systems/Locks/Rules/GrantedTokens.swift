@@ -9,7 +9,8 @@ enum TokenRule: Int, RuleName {
     switch self {
     case .wasGranted:
       Rule(
-        "token-was-granted", "a storage accepts only fencing tokens that were granted",
+        "token-was-granted",
+        "the storage accepts only fencing tokens that the lock service has granted",
         because:
           """
           A resource trusts the highest token that it is shown. One that was never granted fences \
@@ -18,12 +19,18 @@ enum TokenRule: Int, RuleName {
     case .refusesTheLate:
       Rule(
         "refusal-has-reason",
-        "a storage rejects only a token that is not above the highest that it has seen",
+        """
+        the storage never rejects a request whose fencing token is higher than all that it has \
+        seen
+        """,
         because: "A resource that rejects the current holder is safe, but lets no holder work.")
     case .leaseFromRequest:
       Rule(
         "lease-from-request",
-        "a client's lease ends within the TTL of its last confirmed request, less the drift bound",
+        """
+        a client counts its lease from when it sent its last acknowledged request, not from the \
+        reply, and for at most the TTL minus the allowance for clock drift
+        """,
         because: "The leader may have started the TTL as soon as the request was sent.")
     }
   }

@@ -25,7 +25,11 @@ enum LocksRule: Int, RuleName {
       )
     case .liveOwner:
       Rule(
-        "ephemeral-entry-has-session", "an ephemeral entry has a live session",
+        "ephemeral-entry-has-session",
+        """
+        an ephemeral entry (a key that belongs to a client's session) exists only while that \
+        session is live
+        """,
         because:
           """
           An ephemeral entry is deleted when its session ends. One that outlives the session \
@@ -46,7 +50,10 @@ enum LocksRule: Int, RuleName {
     case .asSpecified:
       Rule(
         "service-as-specified",
-        "sessions, locks, entries and events are what the committed commands give",
+        """
+        the lock service's sessions, locks, entries and watch events match those of a reference \
+        model that applies the same committed commands
+        """,
         because:
           "Servers that share a mistake agree with each other, so Raft's rules cannot see it."
       )

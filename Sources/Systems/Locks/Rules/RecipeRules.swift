@@ -21,7 +21,10 @@ struct RecipeRules<Holder: Coordinator>: Invariants {
   private static var exclusivity: Rule {
     Rule(
       "exclusive-belief",
-      "no two clients believe at the same instant that they lead, or own the same name",
+      """
+      no two clients believe at the same instant that they are the leader, or that they own the \
+      same name
+      """,
       because: "A client acts on what it believes it owns. Two such clients undo each other's work."
     )
   }

@@ -14,11 +14,15 @@ enum AttemptRule: Int, RuleName {
     case .validity:
       Rule(
         "validity-from-request",
-        "a validity ends within the TTL of the request, less the allowance for drift",
+        """
+        a client considers its lock valid for at most the TTL minus the allowance for clock \
+        drift, counted from when it sent the request
+        """,
         because: "The first store may have started the TTL as soon as the request was sent.")
     case .freshValue:
       Rule(
-        "attempt-has-own-value", "every attempt has a value of its own",
+        "attempt-has-own-value",
+        "every attempt to acquire a lock writes a unique value to the key",
         because: "A late delete of one attempt removes the key of another with the same value.")
     case .cleanUp:
       Rule(

@@ -18,11 +18,18 @@ enum RedlockRule: Int, RuleName {
     case .contents:
       Rule(
         "store-keeps-its-keys",
-        "a store holds the keys that its commands left, with persistence also after a restart",
+        """
+        a store holds exactly the keys that were set and have not been deleted or expired; with \
+        persistence, it keeps them across a restart
+        """,
         because: "A key that goes early lets a second client in; one that stays blocks all.")
     case .response:
       Rule(
-        "store-reply-is-true", "a reply says what its command did, once that is on the disk",
+        "store-reply-is-true",
+        """
+        a store's reply says correctly whether the command took effect; with persistence, it is \
+        sent only once that effect is on disk
+        """,
         because: "A client counts each acknowledgement as a key that lasts for its TTL.")
     case .restartDelay:
       Rule(

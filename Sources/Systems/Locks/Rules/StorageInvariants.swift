@@ -10,7 +10,10 @@ enum StorageRule: Int, RuleName {
     case .mutualExclusion:
       Rule(
         "mutual-exclusion-at-resource",
-        "a resource applies no write of an earlier holder after it has served a later one",
+        """
+        the storage applies no write from an earlier lock holder after it has served a later \
+        holder
+        """,
         because:
           """
           A holder that is paused or delayed can write after its lease has ended. Unless the \
@@ -18,11 +21,13 @@ enum StorageRule: Int, RuleName {
           """)
     case .oneHolderPerToken:
       Rule(
-        "one-holder-per-token", "a fencing token belongs to one grant",
+        "one-holder-per-token",
+        "no two grants of a lock use the same fencing token at the storage",
         because: "Two holders with the same token cannot be told apart, and fencing admits both.")
     case .highWaterMark:
       Rule(
-        "fence-mark-monotone", "the highest fencing token of a resource never decreases",
+        "fence-mark-monotone",
+        "the highest fencing token that the storage has recorded for a resource never decreases",
         because:
           """
           A resource that forgets its highest token, for example in a restart, admits the holders \
@@ -39,11 +44,15 @@ enum StorageRule: Int, RuleName {
     case .contents:
       Rule(
         "storage-keeps-what-it-served",
-        "a storage holds the values and tokens that its requests left, also after a restart",
+        """
+        the storage keeps the values and fencing tokens of the requests that it has served, even \
+        across a restart
+        """,
         because: "The next holder builds on the value, and the token keeps the last one out.")
     case .durableResponse:
       Rule(
-        "storage-syncs-before-reply", "a storage responds only after the fsync of its record",
+        "storage-syncs-before-reply",
+        "the storage replies to a request only after it has fsynced the request's effect",
         because: "A power loss would take back an acknowledged write, or the token of a read.")
     }
   }

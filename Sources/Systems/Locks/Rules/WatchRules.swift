@@ -9,11 +9,13 @@ enum WatchRule: Int, RuleName {
     switch self {
     case .inOrder:
       Rule(
-        "watch-in-order", "a watcher adopts versions in increasing order",
+        "watch-in-order",
+        "a watcher sees the versions of the configuration in increasing order",
         because: "A watcher that goes back acts on a configuration that was replaced.")
     case .gapless:
       Rule(
-        "watch-gapless", "a watch skips no event",
+        "watch-gapless",
+        "a client that watches the lock service for changes misses no event",
         because:
           """
           A watcher builds its state from every event. A watch must continue from the last \

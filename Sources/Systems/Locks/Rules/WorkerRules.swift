@@ -20,7 +20,10 @@ enum WorkerRule: Int, RuleName {
     case .margin:
       Rule(
         "acts-within-lease",
-        "a worker begins to read or compute only with the margin of its lease left, and writes only under its lock",
+        """
+        a worker starts to read or compute only while its remaining lease exceeds the configured \
+        margin, and never writes after it has released its lock or learned that it has lost it
+        """,
         because: "Without fencing, only the margin keeps a request from arriving after the lease.")
     }
   }

@@ -13,7 +13,10 @@ enum LeadershipRule: Int, RuleName {
     case .justifiedElection:
       Rule(
         "justified-election",
-        "a server starts a ballot only after an election timeout without a leader or a new ballot",
+        """
+        a server starts a ballot only after an election timeout in which it has neither heard \
+        from a leader nor seen a new ballot
+        """,
         because: "Every new ballot preempts the leader, and no request is served during phase 1.")
     case .justifiedStepDown:
       Rule(
@@ -25,7 +28,10 @@ enum LeadershipRule: Int, RuleName {
     case .heartbeats:
       Rule(
         "leader-heartbeats",
-        "after the heal a leader sends heartbeats to all peers within each election timeout",
+        """
+        after the faults heal, a leader sends a heartbeat to every peer at least once per \
+        election timeout
+        """,
         because: "The followers of an idle leader would time out and preempt it.")
     case .serves:
       Rule(
@@ -35,7 +41,10 @@ enum LeadershipRule: Int, RuleName {
     case .pipeline:
       Rule(
         "bounded-pipeline",
-        "new proposals stay within the window, and accepts within the batch size",
+        """
+        a leader proposes a new request only while its window of slots in flight has room, and \
+        an accept message carries at most max_batch_size proposals
+        """,
         because: "The window bounds the open slots that the next leader must recover.")
     }
   }

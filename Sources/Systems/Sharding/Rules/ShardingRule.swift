@@ -9,25 +9,36 @@ enum PlacementRule: Int, RuleName {
     case .mapValid:
       Rule(
         "shard-map-valid",
-        "maps are consecutive, give each slot to one member, and spread slots as the scheme says",
+        """
+        maps are numbered consecutively, and each assigns every slot to exactly one of its \
+        groups, as the partitioning scheme prescribes
+        """,
         because: "Groups derive their migrations from the difference of two maps.")
     case .fewestMoves:
       Rule(
-        "shard-fewest-moves", "a map moves only what its change of members or its split requires",
+        "shard-fewest-moves",
+        """
+        a new map moves only the slots that must move because a group has joined or left, or a \
+        range has split
+        """,
         because: "Each move copies data and makes its keys unavailable meanwhile.")
     case .changeWithCause:
       Rule(
         "shard-change-with-cause",
-        "a map follows a step of the script that is due, a requested change or an oversized range",
+        """
+        a new map is published only for a scripted step that is due, a random join or leave \
+        (rebalance_every), or the split of an oversized range
+        """,
         because: "A placement service that moves data at will breaks no other rule.")
     case .pendingMaps:
       Rule(
-        "shard-pending-maps", "no map is more than max_pending_maps ahead of the slowest group",
+        "shard-pending-maps",
+        "the placement service is never more than max_pending_maps maps ahead of the slowest group",
         because: "The service drops older maps, and a group cannot skip one.")
     case .scriptDone:
       Rule(
         "shard-changes-done",
-        "after the heal, scripted changes are made and oversized ranges split",
+        "after the faults heal, every scripted change is made, and every oversized range is split",
         because: "An operator who adds a group expects it to take load.")
     }
   }
@@ -44,7 +55,10 @@ enum GroupRule: Int, RuleName {
     case .mapsInOrder:
       Rule(
         "shard-maps-in-order",
-        "a group adopts the published maps one by one, each when it awaits no more data",
+        """
+        a group adopts the published maps in order, and takes the next one only after it has \
+        received all the data that the previous one assigned to it
+        """,
         because: "A group that skips a map disagrees with the others about who has the data.")
     case .singleOwner:
       Rule(
@@ -52,34 +66,54 @@ enum GroupRule: Int, RuleName {
         because: "Two owners of a key accept writes that the other never sees.")
     case .frozen:
       Rule(
-        "shard-frozen-before-copy", "the source stops serving slots in the entry that copies them",
+        "shard-frozen-before-copy",
+        """
+        in a migration, the old owner stops serving the slots in the same log entry in which it \
+        copies their data
+        """,
         because: "A write after the copy never reaches the destination.")
     case .transferComplete:
       Rule(
         "shard-transfer-complete",
-        "a transfer has exactly the rows, sessions, index entries and pending updates of its slots",
+        """
+        a migration carries exactly the rows, client sessions, index entries and pending index \
+        updates of the slots that move
+        """,
         because: """
           The source deletes them afterwards. Without its session, a retry is applied again; without \
           its pending updates, the global index stays stale.
           """)
     case .installedFirst:
       Rule(
-        "shard-installed-before-serving", "the destination serves slots once it has installed them",
+        "shard-installed-before-serving",
+        """
+        in a migration, the new owner serves the slots as soon as it has installed their data, \
+        and no earlier
+        """,
         because: "Before that it would answer that their keys do not exist.")
     case .releasedLast:
       Rule(
         "shard-released-after-install",
-        "the source deletes frozen data only when the destination has committed it",
+        """
+        in a migration, the old owner deletes its copy of the data only after the new owner has \
+        committed it
+        """,
         because: "Until then the source has the only durable copy.")
     case .ownerServes:
       Rule(
         "shard-owner-serves",
-        "a group answers for the slots that it serves, and refuses all others",
+        """
+        a group answers requests for the slots that it currently serves, and refuses all other \
+        requests
+        """,
         because: "Routers have stale maps. Only the group knows whether it owns a key.")
     case .exactlyOnce:
       Rule(
         "shard-exactly-once",
-        "a write takes effect once, and every reply gives the outcome that its log entry had",
+        """
+        a write takes effect once, even if it is retried, and every reply reports the result of \
+        its committed log entry
+        """,
         because: "Clients retry, and the retry may reach another group than the first attempt.")
     case .rowsMatch:
       Rule(
@@ -88,7 +122,10 @@ enum GroupRule: Int, RuleName {
     case .indexMatches:
       Rule(
         "shard-index-matches",
-        "a local index equals its rows; a global one has each entry's latest delivered update",
+        """
+        a local index matches the rows of its group; each entry of a global index reflects the \
+        newest update that has reached it
+        """,
         because: "A search trusts the index and does not look at the rows.")
     case .indexAcknowledged:
       Rule(
@@ -97,11 +134,15 @@ enum GroupRule: Int, RuleName {
     case .migrationsFinish:
       Rule(
         "shard-migrations-finish",
-        "after the heal, every group adopts every map, and installs and releases its transfers",
+        """
+        after the faults heal, every group adopts every map and every migration finishes: the \
+        new owner installs the data, and the old owner deletes its copy
+        """,
         because: "Slots in transit are unavailable, and frozen copies take space.")
     case .indexConverges:
       Rule(
-        "shard-index-converges", "after the heal, the global index equals the rows",
+        "shard-index-converges",
+        "after the faults heal, the global index catches up with the rows",
         because: "An asynchronous index may lag, but not indefinitely.")
     }
   }
@@ -120,20 +161,31 @@ enum ResultRule: Int, RuleName {
     case .scan:
       Rule(
         "shard-scan-complete",
-        "a scan returns each key of its range once, in order, as it was at some time during the scan",
+        """
+        a scan returns each key of its range once, in order, with a value that the key had at \
+        some time during the scan
+        """,
         because: "A missing or doubled row looks like data, not like an error.")
     case .search:
       Rule(
         "shard-search-complete",
-        "a search returns each key once, in order, as the index had it at some time during the search",
+        """
+        a search returns its keys in order and without duplicates, and includes or omits each \
+        key as the index did at some time during the search
+        """,
         because: "A missing or doubled row looks like data, not like an error.")
     case .write:
       Rule(
-        "shard-write-committed", "a client is told the outcome that its write had in a log",
+        "shard-write-committed",
+        """
+        the result that a client gets for a write is the result that this write had when its \
+        group committed it
+        """,
         because: "Routers stand between the two, and must not mix up their operations.")
     case .answered:
       Rule(
-        "shard-operations-finish", "after the heal, every operation of a live client is answered",
+        "shard-operations-finish",
+        "after the faults heal, every operation of a live client is answered",
         because: "One unreachable slot would otherwise hide behind the progress of the others.")
     }
   }

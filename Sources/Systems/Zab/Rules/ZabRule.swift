@@ -11,13 +11,19 @@ enum ZabRule: Int, RuleName {
     case .votes:
       Rule(
         "zab-votes-improve",
-        "within a round a server's vote only improves, from its own history on",
+        """
+        in each election round, a server never votes for a candidate that ranks below itself or \
+        below its previous vote
+        """,
         because:
           "Servers that do not rank votes in one total order can outvote each other for ever.")
     case .epochHistory:
       Rule(
         "zab-epoch-history",
-        "a server that stands with a currentEpoch has all that earlier epochs committed",
+        """
+        a server that takes part in an election has every transaction that was committed in the \
+        epochs before its currentEpoch
+        """,
         because: """
           Elections rank currentEpoch above the last zxid. A server with the epoch but not its \
           history wins, and truncates committed transactions on the others.
@@ -25,7 +31,11 @@ enum ZabRule: Int, RuleName {
     case .epochPromise:
       Rule(
         "zab-epoch-promise",
-        "an ACKEPOCH is true and on disk, counts once, and ends all part in earlier epochs",
+        """
+        a follower accepts a new epoch (with ACKEPOCH) only once that epoch and the history that \
+        it reports are on its disk; it counts towards only one leader's quorum for that epoch, \
+        and acknowledges nothing in earlier epochs afterwards
+        """,
         because: "A new leader relies on a quorum that lets no earlier leader commit any more.")
     case .oneLeader:
       Rule(
@@ -33,7 +43,8 @@ enum ZabRule: Int, RuleName {
         because: "Two leaders of one epoch give the same zxid to different transactions.")
     case .leaderCompleteness:
       Rule(
-        "zab-leader-completeness", "an epoch begins with all that earlier epochs committed",
+        "zab-leader-completeness",
+        "the leader of a new epoch has every transaction that was committed in earlier epochs",
         because: "Synchronization makes the leader's history that of every follower.")
     case .truncation:
       Rule(
@@ -54,7 +65,10 @@ enum ZabRule: Int, RuleName {
     case .primaryOrder:
       Rule(
         "zab-primary-order",
-        "a transaction is logged as its leader proposed it, directly after its predecessor",
+        """
+        a server logs each transaction exactly as the leader proposed it, in the leader's order \
+        and without gaps
+        """,
         because: """
           Synchronization compares only last zxids, so it never repairs a history with a gap or a \
           foreign transaction.
@@ -62,7 +76,10 @@ enum ZabRule: Int, RuleName {
     case .durability:
       Rule(
         "zab-durability",
-        "an ACK follows the fsync, and a committed transaction is on a quorum's disks",
+        """
+        a follower acknowledges a transaction only after its fsync, and a transaction commits \
+        only when a quorum has it on disk
+        """,
         because: "A power loss must not erase a transaction whose client has its result.")
     case .recovery:
       Rule(
@@ -71,12 +88,19 @@ enum ZabRule: Int, RuleName {
     case .election:
       Rule(
         "zab-election",
-        "a looking server starts no further round, and settles only on a server that a quorum named",
+        """
+        during an election, a server moves to a later round only if a peer is already in it, and \
+        settles only on a leader for which a quorum has voted
+        """,
         because: "Either mistake costs the ensemble another election.")
     case .tenure:
       Rule(
         "zab-tenure",
-        "a server leaves its role or a connection only on a timeout, a reset or a more recent peer",
+        """
+        a server stops leading or following, or closes a connection, only after a timeout, a \
+        connection reset, or a message that shows the leader's epoch or history to be out of \
+        date
+        """,
         because: "A needless step-down or election stops the service of a healthy ensemble.")
     case .timeouts:
       Rule(
@@ -86,7 +110,10 @@ enum ZabRule: Int, RuleName {
     case .service:
       Rule(
         "zab-service",
-        "a leader serves and commits as soon as a quorum has acknowledged, and refuses no request",
+        """
+        a leader starts serving as soon as a quorum has acknowledged NEWLEADER; it then refuses \
+        no request, and commits each transaction as soon as a quorum has acknowledged it
+        """,
         because: "A leader that waits for more than a quorum stalls with its slowest follower.")
     }
   }
