@@ -64,7 +64,7 @@ enum CommitRule: Int, RuleName {
     case .truthful:
       Rule(
         "users-hear-the-truth",
-        "an acknowledged operation takes effect once, and a failed one never",
+        "an acknowledged operation takes effect exactly once, and one reported as failed never takes effect",
         because:
           """
           A client retries after a timeout or a reported failure. If both attempts commit, the \
@@ -73,7 +73,7 @@ enum CommitRule: Int, RuleName {
     case .durable:
       Rule(
         "promises-are-durable",
-        "a vote, a decision or an ack is durable at its sender before it is sent",
+        "a node makes a vote, a decision or an acknowledgement durable before it sends it",
         because:
           """
           The recipient acts on the message. If the sender has no durable record, it can decide \
@@ -89,7 +89,7 @@ enum CommitRule: Int, RuleName {
           """)
     case .resolved:
       Rule(
-        "doubts-end", "after the heal, every transaction in progress ends",
+        "doubts-end", "after the faults heal, every transaction in progress commits or aborts",
         because:
           """
           Two-phase commit may block only while a node is unreachable. A transaction that is \
@@ -108,7 +108,10 @@ enum CommitRule: Int, RuleName {
     case .inTurn:
       Rule(
         "messages-in-turn",
-        "a message is consumed once, after its order has committed, oldest first for each account",
+        """
+        a message is consumed only once, only after the transaction that enqueued it has \
+        committed, and in commit order for each account
+        """,
         because:
           """
           Each message is money that was debited and not yet credited. Consumed twice, it is paid \
@@ -116,7 +119,8 @@ enum CommitRule: Int, RuleName {
           """)
     case .oldestFirst:
       Rule(
-        "oldest-first", "a transaction is wounded only by an older one",
+        "oldest-first",
+        "under wound-wait, a transaction loses its locks only to an older transaction",
         because:
           """
           Under wound-wait the oldest transaction always proceeds. If younger ones could take its \
@@ -133,7 +137,10 @@ enum CommitRule: Int, RuleName {
     case .recovered:
       Rule(
         "recovers-what-it-wrote",
-        "a restart or a new leader recovers the state that the surviving records made",
+        """
+        a restarted node or a new leader recovers exactly the state that the surviving log records \
+        describe
+        """,
         because:
           """
           Votes, decisions and results are promises. One that a log rewrite, a snapshot or a \
@@ -142,12 +149,18 @@ enum CommitRule: Int, RuleName {
     case .justified:
       Rule(
         "abort-has-cause",
-        "a transaction aborts only after a refusal, a wound or a timeout, and is refused only for lack of funds",
+        """
+        a transaction aborts only after a no vote, a timeout or the loss of its locks under \
+        wound-wait, and a participant refuses an update only for lack of funds
+        """,
         because: "Aborting everything would satisfy every other safety rule (AC4).")
     case .precommitted:
       Rule(
         "pre-commit-comes-between",
-        "with three phases, a pre-commit follows all votes, and a commit follows a pre-commit",
+        """
+        in three-phase commit, a participant pre-commits only after all have voted yes, and the \
+        coordinator commits only after a participant has pre-committed
+        """,
         because:
           """
           The termination protocol commits if it finds a pre-committed participant, and aborts if \

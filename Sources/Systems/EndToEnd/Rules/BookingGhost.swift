@@ -9,25 +9,30 @@ enum BookingRule: Int, RuleName {
     switch self {
     case .bound:
       Rule(
-        "booking-within-bound", "a flight gets no more bookings than its seats and the overbooking",
+        "booking-within-bound", "a flight accepts at most `seats` plus `overbooking` bookings",
         because: "Compensation makes overbooking acceptable only while its cost is bounded.")
     case .answerTrue:
       Rule(
         "booking-answer-true",
-        "a booking is decided once, answered as decided, and refused only if its quota is sold",
+        """
+        a booking is accepted or refused only once, the client is told that decision, and it is \
+        refused only if its shard's quota is sold out
+        """,
         because: "A refusal without cause keeps the bound by flying empty.")
     case .seats:
       Rule(
         "booking-seats-exact",
-        "an accepted booking is seated or bumped once: seated while a seat is free, else bumped",
+        "an accepted booking gets a seat if one is free, and is bumped otherwise; this is decided only once",
         because: "Sales may run ahead of the seats, but a seat is never given twice or withheld.")
     case .compensatedOnce:
       Rule(
-        "booking-compensated-once", "only a bumped passenger is paid, once and the right amount",
+        "booking-compensated-once",
+        "compensation is paid only to a bumped passenger, only once, and in the right amount",
         because: "Several services settle the same booking, and each of them may retry.")
     case .settled:
       Rule(
-        "booking-settled", "after the heal every accepted booking has a seat or its compensation",
+        "booking-settled",
+        "after the faults heal, every accepted booking gets a seat or its compensation",
         because:
           "Timeliness may be given up because integrity is restored. A lost compensation never is.")
     }

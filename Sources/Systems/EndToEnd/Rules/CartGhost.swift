@@ -10,22 +10,33 @@ enum CartRule: Int, RuleName {
     case .sound:
       Rule(
         "calm-output-sound",
-        "every output is in the program's result over all of the cart's events",
+        """
+        a replica outputs only items that are in the cart's final result, which is what the \
+        program computes from all of the cart's events
+        """,
         because:
           "An output cannot be taken back. A non-monotone program may draw a conclusion that a later "
           + "event refutes, so it must know that no event is missing.")
     case .complete:
       Rule(
         "calm-output-complete",
-        "a replica closes a cart once it has output the whole result, and reports what it has output",
+        """
+        a replica reports a cart as complete only after it has output every item of the final \
+        result, and its report lists the items that it has output
+        """,
         because: "An item that is missing when a cart is closed is never output.")
     case .agree:
       Rule(
-        "calm-replicas-agree", "all replicas, and all replays, report the same items for a cart",
+        "calm-replicas-agree",
+        "all replicas report the same items for a cart, also when they replay the log",
         because: "The result must not depend on the order in which a replica reads the partitions.")
     case .catchUp:
       Rule(
-        "calm-catch-up", "after the heal every replica closes every cart that is whole in the log",
+        "calm-catch-up",
+        """
+        after the faults heal, every replica reports the result of every cart whose events and \
+        seal are all in the log
+        """,
         because: "A replica that waits for ever breaks no other rule.")
     }
   }

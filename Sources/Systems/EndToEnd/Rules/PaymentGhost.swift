@@ -9,13 +9,15 @@ enum PaymentRule: Int, RuleName {
     switch self {
     case .chargedOnce:
       Rule(
-        "payment-charged-once", "a payment is decided once, however often any hop retries it",
+        "payment-charged-once",
+        "a payment is charged or declined only once, however often any hop retries it",
         because:
           "Only the client knows that two requests are one payment. Unless its key reaches the "
           + "transaction and is checked there, a retry is a second charge.")
     case .hopOnce:
       Rule(
-        "payment-hop-once", "each hop acts once on a request ID that it is given",
+        "payment-hop-once",
+        "a gateway or a service acts only once on each request ID, even if the request is retransmitted",
         because: "A hop that acts on a retransmission duplicates a request that was sent once.")
     case .keyWithEffect:
       Rule(
@@ -24,17 +26,25 @@ enum PaymentRule: Int, RuleName {
           "A crash between the two leaves a charge that is repeated, or a key without a charge.")
     case .exact:
       Rule(
-        "payment-exact", "a payment moves its amount, and is declined just if the balance is short",
+        "payment-exact",
+        """
+        a charge debits exactly the payment's amount, and a payment is declined if and only if the \
+        balance is too low
+        """,
         because:
           "Deduplication is worth nothing if the one charge is wrong or is refused for no cause.")
     case .keyRetained:
       Rule(
         "payment-key-retained",
-        "a key is deleted only after its retention, with the horizon that refuses its retries",
+        """
+        an idempotency key is purged only after `key_retention`, and only if the purge horizon \
+        (the highest purged key) covers it, so that a late retry is refused
+        """,
         because: "A retry that finds neither its key nor a horizon is charged again.")
     case .answerTrue:
       Rule(
-        "payment-answer-true", "an answer says what the database has committed for that payment",
+        "payment-answer-true",
+        "the answer to a payment matches what the database has committed for it",
         because:
           "A shop ships on an accepted payment, and a customer pays again after a refused one.")
     }

@@ -9,20 +9,30 @@ enum RequestRule: Int, RuleName {
     switch self {
     case .intact:
       Rule(
-        "request-intact", "what is forwarded, logged or answered is a request that a client sent",
+        "request-intact",
+        "every request that is forwarded, logged or answered was sent by a client, and has not been altered",
         because:
           "An end-to-end ID identifies nothing if a hop changes or invents what it stands for.")
     case .answered:
       Rule(
-        "request-answered", "after the heal every client that keeps retrying gets its answer",
+        "request-answered",
+        "after the faults heal, every client that keeps retrying gets its answer",
         because: "An application that never answers breaks no safety rule and serves nobody.")
     case .drained:
       Rule(
-        "pending-work-drained", "after the heal every pending row is finished and deleted",
+        "pending-work-drained",
+        """
+        after the faults heal, every half-done registration or booking is finished, and the row \
+        that marks it as pending is deleted
+        """,
         because: "A procedure that spans shards stays half done unless somebody resumes it.")
     case .offset:
       Rule(
-        "offset-after-effect", "a stored offset passes only records whose effects are committed",
+        "offset-after-effect",
+        """
+        a service stores a consumer offset only after the effects of all records before that \
+        offset are committed
+        """,
         because: "After a crash at that moment nobody processes the record again.")
     }
   }

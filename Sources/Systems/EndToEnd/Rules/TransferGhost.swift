@@ -9,28 +9,39 @@ enum TransferRule: Int, RuleName {
     switch self {
     case .once:
       Rule(
-        "transfer-leg-once", "a transfer is decided once and credited once",
+        "transfer-leg-once", "a transfer is debited or declined only once, and credited only once",
         because:
           "Clients, producers and consumers all repeat records. Only the request ID, stored with each "
           + "leg, keeps a repeat from moving money again.")
     case .exact:
       Rule(
         "transfer-exact",
-        "a leg moves its amount with its request ID, and is declined just if the balance is short",
+        """
+        a debit or a credit moves exactly the transfer's amount and commits with its request ID, \
+        and a transfer is declined if and only if the payer's balance is too low
+        """,
         because: "Any other change of a balance creates or destroys money.")
     case .backed:
       Rule(
-        "transfer-leg-order", "a debit follows its request in the log, and a credit its debit",
+        "transfer-leg-order",
+        "a transfer is debited only after its request is in the log, and credited only after it is debited",
         because:
           "The logged request is what finishes a debit, and a credit without one creates money.")
     case .answerTrue:
       Rule(
-        "transfer-answer-true", "accepted means debited, and refused means declined for good",
+        "transfer-answer-true",
+        """
+        a transfer is reported as accepted only if it was debited, and as refused only if it was \
+        permanently declined
+        """,
         because: "A payer who is refused sends the money again.")
     case .completes:
       Rule(
         "transfer-completes",
-        "after the heal every logged transfer is decided, and every debit has its credit",
+        """
+        after the faults heal, every transfer in the log is debited or declined, and every debited \
+        transfer is credited
+        """,
         because:
           "Without atomic commit money is in flight for a while. If it stays there, it is lost.")
     }

@@ -9,30 +9,41 @@ enum UsernameRule: Int, RuleName {
     switch self {
     case .unique:
       Rule(
-        "username-unique", "no two users have the same name, and none loses its name",
+        "username-unique", "no two users have the same name, and no user loses its name",
         because:
           "Uniqueness needs one place that decides for a name. A check on one shard says nothing "
           + "about an insert on another.")
     case .answerTrue:
       Rule(
         "username-answer-true",
-        "a user is created as asked; accepted means it exists, refused that the name is another's",
+        """
+        a user gets only the name that it asked for; a registration is accepted only if the user \
+        exists, and refused only if another user has the name
+        """,
         because: "A refusal without an owner keeps names unique by giving them to nobody.")
     case .logOrder:
       Rule(
-        "username-log-order", "a name goes to its first claim in the partition",
+        "username-log-order",
+        "with `uniqueness: \"log\"`, a name goes to the user whose claim comes first in the log partition",
         because: "Processors and replays agree only because the order of the log decides.")
     case .reservationStages:
       Rule(
         "username-reservation-stages",
-        "a reservation is replaced only after its expiry, is confirmed for its own pending user, "
-          + "then never changes, and precedes the user",
+        """
+        a reservation is taken over only after it expires, is confirmed only for the pending user \
+        who holds it, and never changes once confirmed; a user is created only after that \
+        confirmation
+        """,
         because:
           "The confirmation is the one decision for a name; a user that rests on less may be a second."
       )
     case .completes:
       Rule(
-        "username-completes", "after the heal every name that was confirmed or logged has its user",
+        "username-completes",
+        """
+        after the faults heal, a user exists for every name that has a confirmed reservation or a \
+        claim in the log
+        """,
         because: "A name that is decided and has no user is lost to everybody.")
     }
   }

@@ -29,7 +29,8 @@ enum DynamoRule: Int, RuleName {
           """)
     case .siblingsAreConcurrent:
       Rule(
-        "siblings-are-concurrent", "siblings are concurrent writes",
+        "siblings-are-concurrent",
+        "a replica keeps two versions of a key as siblings only if they were written concurrently",
         because:
           """
           A version that the other's writer had seen is no conflict. Kept as a sibling, it \
@@ -53,7 +54,7 @@ enum DynamoRule: Int, RuleName {
           """)
     case .hintsDrain:
       Rule(
-        "hints-drain", "hints are handed off after the heal",
+        "hints-drain", "after the faults heal, hints are handed off to their replicas",
         because:
           """
           A hint is a write that its replica lacks. Hinted handoff must deliver it once the \
@@ -77,7 +78,8 @@ enum DynamoRule: Int, RuleName {
           """)
     case .saidIsDurable:
       Rule(
-        "said-is-durable", "what a server reports or confirms is on its disk",
+        "said-is-durable",
+        "a server sends a version, an acknowledgement or a Paxos vote only once it is on disk",
         because:
           """
           Others act on versions, acknowledgements, Paxos votes and ring stages. A power loss must \
@@ -85,7 +87,8 @@ enum DynamoRule: Int, RuleName {
           """)
     case .recoversAll:
       Rule(
-        "recovers-what-it-had", "a server restarts with the state that its journal had",
+        "recovers-what-it-had",
+        "a restarted server recovers exactly the state that it had written to its journal",
         because:
           """
           Versions, hints, promises, executed requests, the latest timestamp and the ring stage \
@@ -93,7 +96,8 @@ enum DynamoRule: Int, RuleName {
           """)
     case .uniqueDots:
       Rule(
-        "unique-dots", "no two versions of a key have the same dot",
+        "unique-dots",
+        "no two versions of a key have the same dot (the replica ID and counter that identify a write)",
         because:
           """
           A replica that knows a dot takes a new version with that dot for one that was replaced, \
@@ -101,7 +105,11 @@ enum DynamoRule: Int, RuleName {
           """)
     case .timesFollowCauses:
       Rule(
-        "times-follow-causes", "a write is timed after all that its coordinator knows",
+        "times-follow-causes",
+        """
+        unless timestamps come from wall clocks, a write gets a later timestamp than any that its \
+        client or its coordinator has seen
+        """,
         because:
           """
           Under last-write-wins, a write with a lower timestamp than what its client or its \
@@ -109,7 +117,8 @@ enum DynamoRule: Int, RuleName {
           """)
     case .elementsAreCarried:
       Rule(
-        "elements-are-carried", "a set has the elements of the versions that it replaces",
+        "elements-are-carried",
+        "with siblings, a new version of a set contains every element of the versions that it replaces",
         because:
           """
           Replicas drop every version in the causal context of a write. An element that the write \
@@ -125,7 +134,11 @@ enum DynamoRule: Int, RuleName {
           """)
     case .purgeIsConfirmed:
       Rule(
-        "purge-is-confirmed", "a tombstone is purged a grace period after all confirmed it",
+        "purge-is-confirmed",
+        """
+        with `gc_grace`, a tombstone is purged only after every server has confirmed it and the \
+        grace period has then passed
+        """,
         because:
           """
           A replica, a hint or a message in flight that still has the deleted value brings it back \
@@ -133,14 +146,19 @@ enum DynamoRule: Int, RuleName {
           """)
     case .tombstonesDrain:
       Rule(
-        "tombstones-drain", "tombstones are collected after the heal",
+        "tombstones-drain",
+        "with `gc_grace`, the tombstones that exist when the faults heal are eventually purged",
         because:
           """
           With gc_grace and all servers up, a tombstone that stays is a leak.
           """)
     case .ringInStages:
       Rule(
-        "ring-changes-in-stages", "each stage of a ring change waits for the one before",
+        "ring-changes-in-stages",
+        """
+        a ring change enters its next stage only when all servers have reached the current one, \
+        and reads go to a new replica only after it has received its keys
+        """,
         because:
           """
           Quorums overlap only between neighbouring stages, and only if the new replicas have \
@@ -148,7 +166,8 @@ enum DynamoRule: Int, RuleName {
           """)
     case .ringSettles:
       Rule(
-        "ring-change-ends", "a ring change that has begun ends after the heal",
+        "ring-change-ends",
+        "a ring change that is in progress when the faults heal eventually completes",
         because:
           """
           Until it ends, writes need quorums of both rings and no tombstone is collected.
@@ -162,7 +181,8 @@ enum DynamoRule: Int, RuleName {
           """)
     case .spreadsInTime:
       Rule(
-        "spreads-in-time", "a coordinator spreads nothing after its timeout",
+        "spreads-in-time",
+        "a coordinator sends no write or read repair to replicas after the request has timed out",
         because:
           """
           After a pause, what it has read or written may be older than a tombstone that has been \
@@ -170,14 +190,16 @@ enum DynamoRule: Int, RuleName {
           """)
     case .readIsDurable:
       Rule(
-        "read-is-durable", "with blocking read repair, what a read returns is on W disks",
+        "read-is-durable",
+        "with blocking read repair, a read returns a value only after W servers have it on disk",
         because:
           """
           With fewer copies, the next read quorum can miss a version that a client has seen.
           """)
     case .acceptedIsPromised:
       Rule(
-        "accepted-is-promised", "an acceptor has promised the ballot that it has accepted",
+        "accepted-is-promised",
+        "an acceptor that accepts a proposal also promises its ballot, and so rejects earlier ballots",
         because:
           "Without that promise, a late proposal of an earlier ballot replaces the accepted one.")
     }

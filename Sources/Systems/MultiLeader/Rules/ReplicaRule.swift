@@ -50,7 +50,8 @@ enum ReplicaRule: Int, RuleName {
           """)
     case .concurrentSiblings:
       Rule(
-        "concurrent-siblings", "siblings are concurrent writes",
+        "concurrent-siblings",
+        "a replica keeps two values of a key as siblings only if they were written concurrently",
         because:
           """
           A write that had seen a sibling has already resolved that conflict. Keeping both brings \
@@ -58,7 +59,8 @@ enum ReplicaRule: Int, RuleName {
           """)
     case .lastingKnowledge:
       Rule(
-        "lasting-knowledge", "a change that a replica has sent or shown survives its restart",
+        "lasting-knowledge",
+        "a replica that restarts still has every change that it had sent to a peer or shown to a client",
         because:
           """
           A leader that forgets a change reuses its ID for another, and a client sees data that \
@@ -66,12 +68,16 @@ enum ReplicaRule: Int, RuleName {
           """)
     case .allArrives:
       Rule(
-        "all-arrives", "after the heal, every change reaches every replica",
+        "all-arrives", "after the faults heal, every change reaches every replica",
         because:
           "Replication is asynchronous, but it must complete: a change that never arrives is lost.")
     case .definedContents:
       Rule(
-        "defined-contents", "in the end each key holds the value that its changes define",
+        "defined-contents",
+        """
+        at the end of a run, each key holds the correct merge of all its changes, such as the sum \
+        of a counter's increments
+        """,
         because:
           """
           Replicas can converge on a wrong value. A counter must equal the sum of its increments, \
@@ -79,14 +85,19 @@ enum ReplicaRule: Int, RuleName {
           """)
     case .saidIsDurable:
       Rule(
-        "said-is-durable", "a replica sends or shows only changes that are on its disk",
+        "said-is-durable",
+        "a replica sends a change to a peer, or shows it to a client, only once the change is on its disk",
         because:
           """
           A power loss would take back a change that others have applied or a client has read.
           """)
     case .recoversAll:
       Rule(
-        "recovers-what-it-had", "a replica restarts with the changes and answers of its journal",
+        "recovers-what-it-had",
+        """
+        a restarted replica recovers every change and every reply to a client that it had written \
+        to its journal
+        """,
         because:
           """
           A replica that forgets an answer executes the retry anew, and one that forgets a change \
@@ -94,7 +105,11 @@ enum ReplicaRule: Int, RuleName {
           """)
     case .tokenIsHonoured:
       Rule(
-        "token-is-honoured", "an answer covers the client's token and names all that it rests on",
+        "token-is-honoured",
+        """
+        a replica answers only once it has every change in the client's session token, and returns \
+        a token that covers every change that it has applied
+        """,
         because:
           """
           Session guarantees hold at another replica only if that waits for every change that the \
@@ -102,14 +117,22 @@ enum ReplicaRule: Int, RuleName {
           """)
     case .answerStands:
       Rule(
-        "answer-stands", "a request is acknowledged exactly if it made a change, on every retry",
+        "answer-stands",
+        """
+        a write is acknowledged if and only if it was executed, and every retry at that replica \
+        gets the same answer
+        """,
         because:
           """
           A client acts on the first answer that reaches it, whichever attempt it belongs to.
           """)
     case .requestTakesEffect:
       Rule(
-        "request-takes-effect", "at its replica a request does what it would do on a single copy",
+        "request-takes-effect",
+        """
+        at the replica that executes it, a request has the result and the effect that it would \
+        have in an unreplicated database
+        """,
         because:
           """
           Replicas also converge on a change that is not what the client asked for, and on a \

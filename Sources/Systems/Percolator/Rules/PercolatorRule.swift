@@ -34,7 +34,11 @@ enum PercolatorRule: Int, RuleName {
           """)
     case .oneFate:
       Rule(
-        "one-fate", "a transaction commits or rolls back on all its keys, and for good",
+        "one-fate",
+        """
+        a transaction either commits on all its keys or rolls back on all of them, and that \
+        outcome never changes
+        """,
         because:
           """
           This is atomicity. A transfer that commits on one account and rolls back on the other \
@@ -58,7 +62,10 @@ enum PercolatorRule: Int, RuleName {
     case .commitsAfterReads:
       Rule(
         "commits-after-reads",
-        "a commit timestamp is higher than that of every read that missed the write",
+        """
+        a transaction's commit timestamp is higher than the timestamp of every read of its keys \
+        that did not see its writes
+        """,
         because:
           """
           A commit below a read that was already served changes that reader's snapshot: it can \
@@ -71,7 +78,7 @@ enum PercolatorRule: Int, RuleName {
     case .truthful:
       Rule(
         "users-hear-the-truth",
-        "an acknowledged operation takes effect once, and a failed one never",
+        "an acknowledged operation takes effect exactly once, and one reported as failed never takes effect",
         because:
           """
           A client retries what was reported as failed. If the first attempt commits after all, \
@@ -88,7 +95,7 @@ enum PercolatorRule: Int, RuleName {
           """)
     case .locksEnd:
       Rule(
-        "locks-end", "after the heal, every lock is resolved and every operation ends",
+        "locks-end", "after the faults heal, every lock is resolved and every operation ends",
         because:
           """
           The coordinator of a lock may never return. Unless another node resolves the lock, its \
@@ -114,14 +121,20 @@ enum PercolatorRule: Int, RuleName {
     case .recovered:
       Rule(
         "recovers-what-it-wrote",
-        "a shard's rewritten or recovered log has the state that its surviving records made",
+        """
+        after a restart or a log compaction, a shard has exactly the state that its surviving log \
+        records describe
+        """,
         because:
           "A lock, version or rollback record that is dropped or altered changes the outcome of a transaction."
       )
     case .safePoint:
       Rule(
         "safe-point-is-safe",
-        "records are collected only below a safe point that every shard has made durable and cleared of locks",
+        """
+        garbage collection removes only records older than the safe point, a timestamp that every \
+        shard has stored durably and below which no shard has a lock
+        """,
         because:
           """
           A lock is resolved from the record at its primary. Without that record, a committed \
@@ -129,12 +142,20 @@ enum PercolatorRule: Int, RuleName {
           """)
     case .collected:
       Rule(
-        "garbage-is-collected", "after the heal, every shard collects what is older than the heal",
+        "garbage-is-collected",
+        """
+        after the faults heal, garbage collection on every shard advances past the transactions \
+        that began before they healed
+        """,
         because: "Without garbage collection, versions and transaction records grow without bound.")
     case .justified:
       Rule(
         "abort-has-cause",
-        "a rollback needs a conflict or a timeout, a failure a lack of funds, and \"too old\" a safe point",
+        """
+        a transaction is rolled back only after a conflict or a timeout, fails only for lack of \
+        funds, and is refused as "too old" only if it began before the safe point of garbage \
+        collection
+        """,
         because: "Refusing every transaction would satisfy every other safety rule.")
     case .commitWait:
       Rule(

@@ -23,14 +23,15 @@ enum ReplicationRule: Int, RuleName {
     switch self {
     case .oneLeader:
       Rule(
-        "one-leader-per-epoch", "an epoch has one leader, which takes office once",
+        "one-leader-per-epoch",
+        "each epoch (a leader's term) has at most one leader, which is elected or promoted only once in it",
         because: """
           Epoch and LSN identify a record. Two leaders in one epoch write different records \
           under the same identity, and no replica can detect the divergence.
           """)
     case .equalLogs:
       Rule(
-        "equal-logs", "logs that share a record are equal up to it",
+        "equal-logs", "if two logs contain the same record, they are identical up to that record",
         because: """
           A replica that rejoins must first rewind to the point of divergence. Otherwise it \
           keeps and serves writes that the leader does not have.
@@ -56,7 +57,8 @@ enum ReplicationRule: Int, RuleName {
           "All replicas adopt the new leader's log, so a write that it lacks is lost for good.")
     case .fenced:
       Rule(
-        "one-leader-at-a-time", "no leader answers clients after a later one has",
+        "one-leader-at-a-time",
+        "no leader answers a client after the leader of a later epoch has answered one",
         because: """
           A deposed leader must be fenced. In a split brain both leaders answer clients, and \
           only one of the two histories survives.
@@ -70,32 +72,49 @@ enum ReplicationRule: Int, RuleName {
           """)
     case .caughtUp:
       Rule(
-        "caught-up", "after the heal every live replica applies what was committed before it",
+        "caught-up",
+        """
+        after the faults heal, every live replica applies all records that were committed before \
+        they healed
+        """,
         because: "A replica that never catches up is one copy fewer than clients were promised.")
     case .durable:
       Rule(
-        "reported-is-durable", "a log position that a follower reports or shows is fsynced",
+        "reported-is-durable",
+        """
+        a follower reports a log position to another server, or serves a read at it, only after it \
+        has fsynced its log up to there
+        """,
         because: """
           Leaders, candidates and readers rely on the position. A power loss must not take \
           it back.
           """)
     case .recovers:
       Rule(
-        "recovers-its-log", "a server restarts with the log that it had journaled",
+        "recovers-its-log",
+        "a restarted server recovers exactly the log that it had written to disk",
         because: """
           Recovery that drops records loses copies that were counted. Recovery that brings \
           back truncated records revives writes that the cluster discarded.
           """)
     case .counted:
       Rule(
-        "copies-are-reported", "a leader counts only copies that were reported in its epoch",
+        "copies-are-reported",
+        """
+        a leader counts a follower towards a record's write quorum only if the follower has \
+        confirmed that record in the leader's epoch
+        """,
         because: """
           A position from another epoch or a divergent log refers to other records. Counting \
           it commits writes that the follower does not have.
           """)
     case .committedIsCopied:
       Rule(
-        "committed-is-copied", "a commit is fsynced on every quorum that an election may use",
+        "committed-is-copied",
+        """
+        a leader commits a record only once a write quorum has fsynced it; while the quorum's \
+        members change, both the old and the new quorum must have it
+        """,
         because: """
           While the write quorum changes, a candidate may find the old one or the new one. \
           A record of an earlier epoch is safe only behind one of the current epoch.
@@ -115,41 +134,55 @@ enum ReplicationRule: Int, RuleName {
           """)
     case .electedByQuorum:
       Rule(
-        "elected-by-quorum", "a candidate has compared logs with enough servers",
+        "elected-by-quorum",
+        """
+        a candidate claims the lease only after enough servers to overlap every write quorum have \
+        reported logs no newer than its own
+        """,
         because: """
           Only a set that intersects every write quorum is sure to include a server with \
           all committed records.
           """)
     case .leaseIsOver:
       Rule(
-        "lease-is-over", "no server stands against a lease that is still in use",
+        "lease-is-over",
+        """
+        no server stands for election while the leader still uses its lease, and no leader acts \
+        after its lease has expired
+        """,
         because: """
           A leader that still commits makes the positions that a candidate collects stale, \
           and a leader that still reads misses the writes of its successor.
           """)
     case .neverBack:
       Rule(
-        "server-never-goes-back", "the reads of one server never go back, even across restarts",
+        "server-never-goes-back",
+        "a server never answers a read from an older state than it did before, even after a restart",
         because: """
           Clients that stay with one server rely on this for monotonic reads without a token.
           """)
     case .fresh:
       Rule(
-        "fresh-is-caught-up", "a follower that counts as fresh has all that was committed by then",
+        "fresh-is-caught-up",
+        """
+        a follower that considers itself up to date as of some time, for `max_staleness`, has \
+        applied every record that was committed by that time
+        """,
         because: """
           Bounded staleness is measured from that instant. A follower that is still catching \
           up can be arbitrarily stale.
           """)
     case .restored:
       Rule(
-        "quorum-is-restored", "after the heal a degraded quorum takes its followers back",
+        "quorum-is-restored",
+        "after the faults heal, every live follower that `degrade` had dropped rejoins the write quorum",
         because: """
           A leader that stays degraded keeps fewer copies than configured, and leaves fewer \
           servers that can succeed it.
           """)
     case .compacted:
       Rule(
-        "log-is-compacted", "a server takes a snapshot after the retained number of records",
+        "log-is-compacted", "a server takes a snapshot at least once every `retained` log records",
         because: """
           Without snapshots, the log and the time to recover from it grow without bound.
           """)

@@ -50,7 +50,11 @@ enum SagaRule: Int, RuleName {
           """)
     case .pivotDecides:
       Rule(
-        "pivot-decides", "nothing is compensated once the pivot is done, nor confirmed before",
+        "pivot-decides",
+        """
+        no step is compensated after the pivot has succeeded, and the steps that follow the pivot \
+        never run before it
+        """,
         because:
           """
           The pivot is the step that cannot be undone. A saga that rolls back after it leaves \
@@ -66,11 +70,12 @@ enum SagaRule: Int, RuleName {
           """)
     case .notOversold:
       Rule(
-        "never-oversold", "no stock is oversold",
+        "never-oversold", "no service reserves more money, seats or rooms than are available",
         because: "A seat that was sold twice leaves one of two passengers behind.")
     case .addsUp:
       Rule(
-        "goods-add-up", "free and reserved stock add up to the capacity",
+        "goods-add-up",
+        "the free and the reserved money, seats or rooms always add up to the initial amount",
         because: "Money that is neither in the customer's account nor held by a saga has vanished.")
     case .endsWhole:
       Rule(
@@ -83,7 +88,11 @@ enum SagaRule: Int, RuleName {
           """)
     case .saidIsDurable:
       Rule(
-        "said-is-durable", "every request and every reply is true on the disk of its sender",
+        "said-is-durable",
+        """
+        an orchestrator logs each request and each outcome durably before it sends it, and a \
+        service makes a step's result durable before it replies
+        """,
         because:
           """
           A step that the saga log lost is never compensated, and a reservation that a service \
@@ -91,7 +100,8 @@ enum SagaRule: Int, RuleName {
           """)
     case .recoversAll:
       Rule(
-        "recovers-what-it-had", "a node restarts with the sagas and reservations of its journal",
+        "recovers-what-it-had",
+        "a restarted node recovers the sagas or reservations that it had written to its log",
         because:
           """
           Only what no customer or orchestrator can ask for again may be dropped, by a snapshot or \
@@ -99,7 +109,11 @@ enum SagaRule: Int, RuleName {
           """)
     case .refusalStands:
       Rule(
-        "refusal-stands", "a step is refused only for lack of stock, and then for good",
+        "refusal-stands",
+        """
+        a service refuses a step only for lack of money, seats or rooms, and never executes a step \
+        that it has refused
+        """,
         because:
           """
           A refused step is not compensated, so a late copy of it must not run. With semantic \
@@ -122,7 +136,11 @@ enum SagaRule: Int, RuleName {
           """)
     case .consistentLog:
       Rule(
-        "log-is-consistent", "the outcome in a saga's record fits its phase, and never changes",
+        "log-is-consistent",
+        """
+        the orchestrator logs a saga as booked only after the pivot, and as failed if it \
+        compensates it, and never changes a logged outcome
+        """,
         because: "Recovery goes on by the phase, and customers are told the outcome.")
     }
   }

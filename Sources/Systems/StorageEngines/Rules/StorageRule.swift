@@ -8,7 +8,8 @@ enum StorageRule: Int, RuleName {
     switch self {
     case .current:
       Rule(
-        "reads-are-exact", "a read returns exactly what the batches before it left",
+        "reads-are-exact",
+        "a read returns exactly the data that results from all the batches applied before it",
         because:
           """
           An engine may fail on damaged files, but it must never serve a corrupt, stale or \
@@ -24,7 +25,8 @@ enum StorageRule: Int, RuleName {
           """)
     case .prefix:
       Rule(
-        "recovers-a-prefix", "recovery yields the state after some whole batch",
+        "recovers-a-prefix",
+        "recovery yields the state after some prefix of the batches, with no batch partly applied",
         because:
           """
           Batches are atomic and ordered. Half a batch, a gap, a resurrected key or a value \
@@ -40,7 +42,7 @@ enum StorageRule: Int, RuleName {
           """)
     case .once:
       Rule(
-        "write-applied-once", "an acknowledged write was applied, and no write twice",
+        "write-applied-once", "every acknowledged write was applied, and no write is applied twice",
         because:
           """
           Clients retry across restarts. A second application overwrites what other clients \
@@ -49,7 +51,10 @@ enum StorageRule: Int, RuleName {
     case .settles:
       Rule(
         "background-work-finishes",
-        "when no sync is under way, no reply, flush, compaction, checkpoint or obsolete file is left",
+        """
+        whenever no fsync is in progress, the engine has no work left: no reply to send, no flush, \
+        compaction or checkpoint due, and no obsolete file to delete
+        """,
         because:
           """
           Only the end of a sync drives background work. What is left on an idle disk hangs: \

@@ -11,14 +11,14 @@ enum TransactionRule: Int, RuleName {
     case .statementsRunOnce:
       Rule(
         "statements-run-once",
-        "a transaction's statements run once each, in order, in one incarnation of the server",
+        "a transaction's statements run once each, in order, with no restart of the server between them",
         because:
           "After a repeated statement or a restart, its writes rest on another snapshot, or on locks that are gone."
       )
     case .readsMatchCommits:
       Rule(
         "reads-match-commits",
-        "a statement's result follows from the commits in its snapshot and its own writes",
+        "a statement sees exactly the commits in its snapshot and the earlier writes of its own transaction",
         because:
           "Another result means that a version was lost, vacuumed too early, or visible before its commit."
       )
@@ -37,7 +37,11 @@ enum TransactionRule: Int, RuleName {
         because: "A client retries an aborted transaction, so a wrong answer doubles or loses it.")
     case .abortHasCause:
       Rule(
-        "abort-has-cause", "the conflict or timeout that an abort names has occurred",
+        "abort-has-cause",
+        """
+        a transaction is aborted for a conflict or a timeout only if that conflict or timeout \
+        really occurred
+        """,
         because: "A store that aborts at will satisfies every isolation level.")
     case .waitHasCause:
       Rule(
@@ -58,11 +62,13 @@ enum TransactionRule: Int, RuleName {
         because: "Whatever vacuum leaves behind makes memory grow with every commit.")
     case .replicaCatchesUp:
       Rule(
-        "replica-catches-up", "every replica ends with the commits from before the faults healed",
+        "replica-catches-up",
+        "by the end of a run, every replica has all commits that were made before the faults healed",
         because: "A replica that stops following serves ever older data.")
     case .oneWriterPerRow:
       Rule(
-        "one-writer-per-row", "under locking, no two open transactions have written one row",
+        "one-writer-per-row",
+        "where writes take row locks, no two open transactions have written the same row",
         because: "A write lock that ends before its transaction lets one update overwrite another.")
     }
   }
