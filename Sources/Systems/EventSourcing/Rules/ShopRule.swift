@@ -16,7 +16,10 @@ enum ShopRule: Int, RuleName {
   private static let table: [(String, String, String)] = [
     (
       "append-only",
-      "a stream grows by one hash-chained event at a time, and only an erasure makes one unreadable",
+      """
+      events are only appended to a stream, each chained to the previous one by a hash, and \
+      only an erasure makes an event unreadable
+      """,
       "Everything else is derived from the streams. An overwritten event was acknowledged, and may be in views."
     ),
     (
@@ -24,16 +27,24 @@ enum ShopRule: Int, RuleName {
       "A client that gets no answer has to retry, and must not order twice by doing so."
     ),
     (
-      "command-decision", "an event is what its command, as sent, yields on the events before it",
+      "command-decision",
+      """
+      each event is the correct outcome of the command that the client sent, given the \
+      stream's earlier events
+      """,
       "A decision on stale state or a damaged command oversells, or rejects without cause, and is never corrected."
     ),
     (
-      "command-answer", "an answer names its command's committed event, and every command gets one",
+      "command-answer",
+      "every command gets a reply, and the reply refers to the event that was committed for that command",
       "A client acts on the answer. An append that is still in flight can lose a conflict or die with its handler."
     ),
     (
       "snapshot-exact",
-      "a snapshot is written when due, and is the fold of its stream up to its version",
+      """
+      a stream's snapshot is written at the configured interval, and equals the result of \
+      replaying the stream up to the snapshot's version
+      """,
       "Handlers never replay the events that a snapshot covers, so its error enters every later decision."
     ),
     (
@@ -41,7 +52,11 @@ enum ShopRule: Int, RuleName {
       "Projectors discard repeats by version. An event that comes after its successor is discarded too."
     ),
     (
-      "relay-catch-up", "after the heal every earlier event is in the topic and out of the outbox",
+      "relay-catch-up",
+      """
+      after the faults heal, every event committed until then reaches the topic and is deleted \
+      from the outbox
+      """,
       "A relay that stalls breaks no safety rule, and every view goes stale."
     ),
     (
@@ -50,39 +65,57 @@ enum ShopRule: Int, RuleName {
     ),
     (
       "view-prefix",
-      "a view is the fold of a prefix of each stream, and only a restart or rebuild shortens it",
+      """
+      a view equals the result of applying a prefix of each stream, and goes back to a shorter \
+      prefix only in a restart or rebuild
+      """,
       "A read model may lag. An event that it missed, repeated or misread stays in it until a rebuild."
     ),
     (
-      "view-catch-up", "after the heal every view gets every earlier event",
+      "view-catch-up",
+      "after the faults heal, every view applies all events committed until then",
       "A projector that stalls serves a correct prefix that grows ever older."
     ),
     (
       "view-available",
-      "a view answers queries, and refuses only those that ask for later versions",
+      """
+      a view answers queries, and refuses one only if it asks for a stream version that the \
+      view has not reached
+      """,
       "A view that never answers satisfies every session guarantee."
     ),
     (
       "view-checkpoint",
-      "a view keeps a durable checkpoint that follows it, and resumes from the latest",
+      "a view keeps a durable checkpoint, updates it as it applies events, and restarts from the latest one",
       "From an old checkpoint, each restart replays more of the topic, and shows emails that were purged long ago."
     ),
     (
       "reconciler-monotonic",
-      "a reconciler runs the jobs of a state no older than any that it has acted on",
+      """
+      a reconciler runs jobs for exactly the open orders in the state that it has read, and \
+      never acts on an older state after a newer one
+      """,
       "Its actions are outside the store. On a stale list it picks an order that was already paid or cancelled."
     ),
     (
-      "reconciler-catch-up", "after the heal a reconciler acts on every earlier event",
+      "reconciler-catch-up",
+      "after the faults heal, a reconciler acts on a state that includes all events committed until then",
       "A reconciler that refuses every list never goes back either."
     ),
     (
       "audit-verdict",
-      "an audit flags every tampered record that it reads, and no others but their predecessors",
+      """
+      an audit flags every tampered record that it reads, and flags an intact record only if \
+      the next one was tampered with
+      """,
       "Tampered rows have valid disk checksums and are replicated. Only the hash chain shows them."
     ),
     (
-      "audit-coverage", "after the heal an audit reads every earlier record again",
+      "audit-coverage",
+      """
+      after the faults heal, the auditor checks every record committed until then, including \
+      those that it has verified before
+      """,
       "A record can be changed after it was verified, so a past verdict says nothing about it now."
     ),
     (

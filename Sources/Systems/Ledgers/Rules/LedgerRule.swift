@@ -32,7 +32,10 @@ enum LedgerRule: Int, RuleName {
     case .answers:
       Rule(
         "answers-from-disk",
-        "a bookie or the metadata store answers every request, by what is on its disk",
+        """
+        bookies and the metadata store answer every request, and each answer agrees with what \
+        they have synced to disk
+        """,
         because: """
           Clients count answers towards quorums. An acknowledgement, a fence or a version that a \
           power loss takes back, or a denial of what is stored, makes two quorums disagree.
@@ -40,7 +43,7 @@ enum LedgerRule: Int, RuleName {
     case .recovers:
       Rule(
         "recovers-its-journal",
-        "a bookie or the metadata store restarts with exactly what its journal holds",
+        "a bookie or the metadata store restarts with exactly the state that is recorded on its disk",
         because: """
           A forgotten entry is denied to a recovery, and a forgotten fence lets the old writer \
           confirm entries behind the end of the ledger.
@@ -48,7 +51,10 @@ enum LedgerRule: Int, RuleName {
     case .versions:
       Rule(
         "metadata-in-sequence",
-        "a ledger changes by compare-and-set, from open through recovery to closed",
+        """
+        a ledger's metadata changes only by compare-and-set, and its state only moves forward: \
+        open, in recovery, closed
+        """,
         because: """
           Recovery relies on the ensembles that it has read, and offsets in the log on the ends of \
           all earlier ledgers. Neither may change afterwards.
@@ -64,7 +70,11 @@ enum LedgerRule: Int, RuleName {
     case .stages:
       Rule(
         "recovery-in-stages",
-        "a recovery claims, fences, reads and closes, each step after a quorum for the last",
+        """
+        a recovery marks the ledger as in recovery, fences its bookies, reads its last entries \
+        and closes it, and starts each step only when enough servers have completed the previous \
+        one
+        """,
         because: """
           Only write_quorum - ack_quorum + 1 bookies intersect every ack quorum. With fewer fences \
           or denials, the old writer can confirm an entry that the recovery leaves out.
@@ -72,7 +82,10 @@ enum LedgerRule: Int, RuleName {
     case .finishes:
       Rule(
         "clients-finish",
-        "a writer gives up only a ledger that was taken from it, and after the faults no client hangs",
+        """
+        a writer abandons a ledger only if another writer has taken it over, and no client hangs \
+        after the faults heal
+        """,
         because: """
           Other writers take the log over and hide a client that hangs or gives up, while its own \
           user waits for ever.

@@ -42,7 +42,7 @@ enum GroupRule: Int, RuleName {
     case .leftBehind:
       Rule(
         "no-record-left-behind",
-        "a new owner resumes no later than at the first unprocessed record",
+        "a partition's new owner resumes at or before the first unprocessed record",
         because: """
           The committed offset is all that the next owner knows. An offset committed past an \
           unprocessed record loses that record for good.
@@ -50,7 +50,7 @@ enum GroupRule: Int, RuleName {
     case .effectOnce:
       Rule(
         "record-takes-effect-once",
-        "a record takes effect once, where consumers and sink are configured for that",
+        "no record takes effect twice, if the consumers and the sink are configured to prevent that",
         because: """
           Delivery is at least once: consumers retry, and replay from the committed offset. \
           Exactly-once processing needs a lasting idempotency key, or the offset stored \
@@ -58,26 +58,34 @@ enum GroupRule: Int, RuleName {
           """)
     case .settled:
       Rule(
-        "group-settles", "after the heal rebalances stop, and every partition has an owner",
+        "group-settles",
+        "after the faults heal, the group stops rebalancing and every partition has an owner",
         because:
           "Consumers pause during a rebalance. A group that keeps rebalancing makes no progress.")
     case .commitStored:
       Rule(
-        "commit-is-stored", "an acknowledged offset commit is in the group's log, also a lower one",
+        "commit-is-stored",
+        "every acknowledged offset commit is stored in the group's log, even one that moves the offset back",
         because:
           "An application commits a lower offset in order to replay. If the coordinator acknowledges and "
           + "drops it, the next owner skips the replay.")
     case .resumes:
       Rule(
         "resumes-at-last-commit",
-        "a new owner gets the offset that was committed last, and none only if the group has none",
+        """
+        a partition's new owner is given the last committed offset, and is told that there is \
+        none only if the group has none
+        """,
         because:
           "A higher offset skips records, a lower one repeats them, and none at all triggers the reset "
           + "policy.")
     case .gapsReported:
       Rule(
         "gaps-are-reported",
-        "without a reset policy, a poll skips only records that are deleted and were reported in an error",
+        """
+        without an offset reset policy, a consumer skips records only if they were deleted and \
+        the application got an error about them
+        """,
         because:
           "An application chooses reset: \"none\" to learn when retention has overtaken it, so that it "
           + "can rebuild its state instead of going on with a hole.")
@@ -90,7 +98,7 @@ enum GroupRule: Int, RuleName {
     case .catchesUp:
       Rule(
         "auto-commit-catches-up",
-        "after the heal auto-commit covers every poll from before the heal",
+        "after the faults heal, auto-commit advances the committed offsets past every poll made until then",
         because:
           "The application never commits by itself. If auto-commit stops, each rebalance replays more."
       )

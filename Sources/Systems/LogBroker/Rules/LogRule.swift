@@ -18,7 +18,11 @@ enum LogRule: Int, RuleName {
           """)
     case .equalLogs:
       Rule(
-        "equal-logs", "logs that share a record are equal up to it",
+        "equal-logs",
+        """
+        if two replicas have a record with the same offset and leader epoch, their logs are \
+        identical up to that record
+        """,
         because: """
           A follower appends at its log end offset. If it has not truncated to the point of \
           divergence first, it keeps records that the leader does not have, and serves them \
@@ -105,34 +109,43 @@ enum LogRule: Int, RuleName {
           """)
     case .allDecided:
       Rule(
-        "all-decided", "after the heal every transaction ends",
+        "all-decided",
+        "after the faults heal, every open transaction is committed or aborted",
         because: """
           Consumers with read_committed wait at the first open transaction. A hanging \
           transaction blocks them for ever.
           """)
     case .settled:
       Rule(
-        "in-sync-again", "after the heal every replica rejoins the ISR",
+        "in-sync-again",
+        "after the faults heal, every live replica rejoins the ISR",
         because: "An under-replicated partition is one fault closer to unavailability or data loss."
       )
     case .sendOrder:
       Rule(
         "appended-in-send-order",
-        "a leader appends a producer's batches to a partition in the order sent, each send at most once",
+        """
+        a leader appends a producer's batches to a partition in the order in which they were \
+        sent, and appends one twice only if the producer sent it twice
+        """,
         because:
           "On an ordered connection, only a retry can reorder or duplicate a batch. Producers without "
           + "idempotence rely on that.")
     case .durable:
       Rule(
         "reported-is-flushed",
-        "a broker that flushes before it answers reports only records on its disk",
+        """
+        a broker that is set to fsync before it answers acknowledges records, or reports them as \
+        replicated, only once they are on its disk
+        """,
         because: """
           Fetch offsets, the leader's share of the high watermark and acks=leader all say that \
           a broker has a record. The controller trusts that after a power loss, too.
           """)
     case .replayed:
       Rule(
-        "restart-recovers-log", "a broker recovers the logs that it had where its journal ends",
+        "restart-recovers-log",
+        "a restarted broker recovers each log exactly as it was at the last write that survived on its disk",
         because: """
           A restarted broker stays eligible to lead. An append, truncation or deletion that \
           its journal does not reproduce changes the log behind the back of the protocol.
@@ -140,7 +153,10 @@ enum LogRule: Int, RuleName {
     case .producerState:
       Rule(
         "producer-state-follows-log",
-        "a new leader's producer state is that of all records ever written to its log",
+        """
+        a new leader's producer epochs and sequence numbers match the records written to its \
+        log, including those deleted since
+        """,
         because: """
           A leader that has forgotten a batch appends its retry again. One that remembers a \
           truncated batch acknowledges a retry without storing it.
@@ -148,7 +164,10 @@ enum LogRule: Int, RuleName {
     case .readComplete:
       Rule(
         "reads-match-log",
-        "a consumer gets exactly the visible records at the offsets that it passes",
+        """
+        in the range of offsets that it reads, a consumer gets exactly the records that its \
+        isolation level allows, except those removed by retention or compaction
+        """,
         because: """
           A consumer never returns to an offset. Even where the log is cleaned, it may miss \
           only what a later record of the same key has replaced.
@@ -177,7 +196,11 @@ enum LogRule: Int, RuleName {
           """)
     case .transactionStages:
       Rule(
-        "transaction-stages", "each stage of a transaction is committed before the next begins",
+        "transaction-stages",
+        """
+        the coordinator commits each state of a transaction to its log before acting on it, and \
+        completes a transaction only once all its markers are committed
+        """,
         because: """
           The next coordinator knows only the committed log. A marker or answer that runs \
           ahead of it may be contradicted, and a partition that it forgets keeps the \

@@ -10,12 +10,16 @@ enum ServingRule: Int, RuleName {
     switch self {
     case .noOvercount:
       Rule(
-        "page-views-no-overcount", "no count is above that of the events in the log",
+        "page-views-no-overcount",
+        "no count is higher than the number of events that the log has for that page and window",
         because: "An event that two layers both contribute is counted twice.")
     case .matchesOutputs:
       Rule(
         "page-views-matches-outputs",
-        "an answer counts exactly the events that the outputs have below the offsets that it states",
+        """
+        an answer counts exactly the events in the jobs' outputs, up to the output offsets that \
+        the answer reports
+        """,
         because: "An answer may be stale, but it says how stale, and loses nothing at the seam.")
     case .durable:
       Rule(
@@ -23,12 +27,16 @@ enum ServingRule: Int, RuleName {
         because: "A power loss would take counts or a swap back that a dashboard has shown.")
     case .monotonic:
       Rule(
-        "page-views-monotonic", "a server's offsets and version go back only with a lost disk",
+        "page-views-monotonic",
+        """
+        a server never answers from earlier offsets than before, or swaps back to the old \
+        version, unless it has lost its disk
+        """,
         because: "Counts that a dashboard has shown would shrink after a restart.")
     case .layersAgree:
       Rule(
         "page-views-layers-agree",
-        "a served result of the speed layer has all that the batch layer counts in the same input",
+        "a count served from the speed layer omits no event that the batch layer would count in the same input",
         because:
           "If the layers disagree, a count changes its meaning when the next batch view arrives.")
     case .swapsWhenCaughtUp:
@@ -38,17 +46,21 @@ enum ServingRule: Int, RuleName {
         because: "The newest windows would vanish from the answers until it has caught up.")
     case .swaps:
       Rule(
-        "page-views-swaps", "after the heal a new version that has caught up is served",
+        "page-views-swaps",
+        "after the faults heal, servers swap to the new version if it has caught up",
         because: "A serving layer that never swaps is right for ever, by the old definition.")
     case .catchesUp:
       Rule(
         "page-views-catches-up",
-        "after the heal a server reads the outputs that it serves to their ends",
+        "after the faults heal, a server reads to the end of each job output that it answers from",
         because: "The last batch view would hide a server that ignores the speed layer.")
     case .exact:
       Rule(
         "page-views-exact",
-        "the last answers equal a sequential count; Kappa leaves out the events in its late output",
+        """
+        the final answers equal a sequential count of the input; with Kappa, events that the \
+        served version found late are not counted
+        """,
         because: "Neither failures nor the way in which the input is reprocessed may show.")
     }
   }

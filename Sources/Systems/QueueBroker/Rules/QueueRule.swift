@@ -11,7 +11,10 @@ enum QueueRule: Int, RuleName {
     case .survives:
       Rule(
         "confirmed-survives",
-        "the broker that serves a queue has every confirmed, unacknowledged message",
+        """
+        the broker that serves a queue has every message that was confirmed to its publisher and \
+        that no consumer has acknowledged
+        """,
         because:
           """
           A publisher discards a message once it is confirmed. If the next master or leader lacks \
@@ -19,7 +22,8 @@ enum QueueRule: Int, RuleName {
           """)
     case .ownDelivery:
       Rule(
-        "settles-own-delivery", "an acknowledgement settles the delivery that it refers to",
+        "settles-own-delivery",
+        "a consumer's acknowledgement applies to the delivery that it was sent for, and to no other",
         because:
           """
           Delivery tags restart on every channel. An ack that settles another delivery removes a \
@@ -43,7 +47,8 @@ enum QueueRule: Int, RuleName {
           """)
     case .inOrder:
       Rule(
-        "first-deliveries-in-order", "first deliveries to a consumer are in publication order",
+        "first-deliveries-in-order",
+        "apart from redeliveries, a consumer receives messages in the order in which they were published",
         because:
           """
           This is the only order that a queue promises: redeliveries aside, what was published \
@@ -62,7 +67,10 @@ enum QueueRule: Int, RuleName {
     case .model:
       Rule(
         "commands-as-specified",
-        "every command changes the queue as a sequential model of it does",
+        """
+        every command (such as publish or acknowledge) has the same effect and reply as in a \
+        sequential reference model of the queue
+        """,
         because:
           """
           Replicas agree on a mistake that all of them make: a message that is dropped, withheld, \
@@ -79,7 +87,10 @@ enum QueueRule: Int, RuleName {
     case .timeout:
       Rule(
         "closes-only-overdue",
-        "a broker closes a channel only after a delivery has outlasted the visibility timeout",
+        """
+        a broker closes a consumer's channel only if a delivery has gone unacknowledged for \
+        longer than the visibility timeout
+        """,
         because:
           """
           Closing a channel redelivers all its messages and counts against their delivery limit.
@@ -87,7 +98,7 @@ enum QueueRule: Int, RuleName {
     case .taken:
       Rule(
         "takes-what-was-delivered",
-        "a consumer works on a message under the channel and tag that it came with",
+        "a consumer associates each message with the channel and delivery tag with which it was delivered",
         because:
           """
           Under another channel, its acknowledgement settles a message that nobody has processed.
@@ -95,7 +106,10 @@ enum QueueRule: Int, RuleName {
     case .retries:
       Rule(
         "retries-as-configured",
-        "a consumer repeats an unanswered settlement, and a publisher repeats only what it may",
+        """
+        a consumer resends an acknowledgement, requeue or rejection until it is answered, and a \
+        publisher that is set not to retry resends only messages that a broker has refused
+        """,
         because:
           """
           A lost acknowledgement holds a delivery until the channel is closed, and a retry that \
@@ -104,7 +118,10 @@ enum QueueRule: Int, RuleName {
     case .upgrade:
       Rule(
         "upgrade-is-announced",
-        "after the faults, the queue learns of every upgraded broker that runs",
+        """
+        after the faults heal, the queue's replicated state records the upgrade of every running \
+        broker that was upgraded
+        """,
         because:
           """
           The queue keeps the behaviour of the old release until it has heard from all.
@@ -112,7 +129,10 @@ enum QueueRule: Int, RuleName {
     case .mirrorDisk:
       Rule(
         "mirror-is-durable",
-        "a mirror journals what it has, reports only what is synced, and recovers it",
+        """
+        a mirror writes every change to disk, reports a change as durable only once it is \
+        synced, and recovers its copy after a restart
+        """,
         because:
           """
           The master confirms messages by these reports, and the next master is chosen by them.
@@ -120,7 +140,10 @@ enum QueueRule: Int, RuleName {
     case .mirrorCommit:
       Rule(
         "mirror-commits-with-all",
-        "a master commits what every live mirror has synced, and answers exactly those requests",
+        """
+        a master commits a command only once every live mirror has synced it, and replies to \
+        exactly the requests that it has committed
+        """,
         because:
           """
           Any mirror may be promoted next. A confirm for a command that it lacks, or for another \
@@ -129,7 +152,10 @@ enum QueueRule: Int, RuleName {
     case .mirrorRole:
       Rule(
         "mirror-roles-have-cause",
-        "a mirror follows, takes over and steps down as its heartbeats and partition policy demand",
+        """
+        a mirror follows a master, becomes master or steps down only as the heartbeats that it \
+        has received and the partition policy require
+        """,
         because:
           """
           There is no vote. Only these conditions keep a second master, or one with an old copy, \

@@ -9,27 +9,40 @@ enum RegistryRule: Int, RuleName {
     case .uniqueIDs:
       Rule(
         "schema-unique-ids",
-        "versions are consecutive and distinct, and schemas and IDs correspond one to one",
+        """
+        a subject's versions are numbered consecutively and have different schemas, and each \
+        schema has exactly one ID, which no other schema has
+        """,
         because: "A record names its schema by ID alone, and clients cache the answer for ever.")
     case .tagsKept:
       Rule(
-        "schema-tags-kept", "a tag keeps its field or stays reserved in every later version",
+        "schema-tags-kept",
+        "in every later version of a schema, a tag either belongs to the same field or is reserved",
         because: "Old records stay in the log. A reused tag gives their values to another field.")
     case .acceptedIsCompatible:
       Rule(
         "schema-accepted-is-compatible",
-        "a registered schema is valid, and readable in the directions that the mode names",
+        """
+        every registered schema is valid, and is compatible with earlier versions as the \
+        compatibility mode requires
+        """,
         because: "Teams deploy whatever the registry accepts, in the order that the mode allows.")
     case .refusedWithCause:
       Rule(
         "schema-refused-with-cause",
-        "a refused schema was incompatible at some time between request and answer",
+        """
+        the registry refuses a schema only if it was invalid or incompatible at some time \
+        between the request and the reply
+        """,
         because: "A registry that refuses everything breaks no other rule and blocks every release."
       )
     case .answerInLog:
       Rule(
         "schema-answer-in-log",
-        "an answer is a committed version that fits the request, and an instance never goes back",
+        """
+        a registry node replies only with committed schema versions that match the request, and \
+        does not forget a version that it has returned unless it restarts
+        """,
         because: "What is not in _schemas is gone after a restart, and differs between instances.")
     }
   }
@@ -46,28 +59,38 @@ enum RecordRule: Int, RuleName {
     case .writtenAsMeant:
       Rule(
         "schema-written-as-meant",
-        "a produced record has its producer's row and the ID of its release's schema",
+        """
+        a record holds the row that its producer meant to write, and the ID of the schema that \
+        the producer's release uses
+        """,
         because: "No later reader can repair a record that was serialized wrongly.")
     case .decodedAsWritten:
       Rule(
         "schema-decoded-as-written",
-        "a consumer gets each value that its schema can hold, defaults for the rest, or a due error",
+        """
+        a consumer decodes each field as it was written, or gets its default if the record lacks \
+        it; decoding goes wrong only if the two schemas are incompatible
+        """,
         because: "A wrong value or a default in its place looks like data, and raises no error.")
     case .backward:
       Rule(
-        "schema-backward-read", "a consumer reads the records of the version before its own",
+        "schema-backward-read",
+        "a consumer correctly decodes records written with the schema version just before its own",
         because: "Consumers that upgrade first still get records from the old producers.")
     case .backwardTransitive:
       Rule(
-        "schema-backward-transitive-read", "a consumer reads the records of all older versions",
+        "schema-backward-transitive-read",
+        "a consumer correctly decodes records written with any older schema version",
         because: "A replay from the beginning meets every version that was ever written.")
     case .forward:
       Rule(
-        "schema-forward-read", "a consumer reads the records of the version after its own",
+        "schema-forward-read",
+        "a consumer correctly decodes records written with the schema version just after its own",
         because: "Producers that upgrade first send their records to the old consumers.")
     case .forwardTransitive:
       Rule(
-        "schema-forward-transitive-read", "a consumer reads the records of all newer versions",
+        "schema-forward-transitive-read",
+        "a consumer correctly decodes records written with any newer schema version",
         because: "A consumer that is not upgraded falls several versions behind its producers.")
     case .rewriteKeepsFields:
       Rule(
@@ -89,7 +112,10 @@ enum RecordRule: Int, RuleName {
     case .catchUp:
       Rule(
         "schema-catch-up",
-        "after the heal producers write, and all earlier records are consumed and rewritten",
+        """
+        after the faults heal, producers write again, and all records committed until then are \
+        consumed and rewritten
+        """,
         because: "An application that waits for a schema for ever breaks no safety rule.")
     }
   }
