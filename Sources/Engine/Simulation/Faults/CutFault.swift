@@ -52,7 +52,7 @@ public struct CutFault: FaultType {
       cut ends. Neither side is notified. The shapes "flapping" and "swizzle" make several cuts \
       within the fault's duration, and the shape "zone" needs faults.domains. The shape \
       "isolate-leader" isolates the server that claims leadership when the fault begins, and does \
-      not follow later leaders. If several servers claim it, the one with the highest number is \
+      not follow later leaders. If several servers claim it, the one with the highest node number is \
       isolated; if none does, a random one. Nodes, disks and clocks are unaffected.
       """)
 
