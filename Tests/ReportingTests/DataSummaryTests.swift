@@ -50,7 +50,8 @@ struct DataSummaryTests {
     #expect(
       lines(of: results.map { outcome([DataAnswer(.lost, is: $0)]) })
         == [
-          "lost: \(words)", "duplicated, reordered, stale: no separate check; see the properties",
+          "lost: \(words)",
+          "duplicated, reordered, stale: no separate check; a property may cover this",
         ])
   }
 

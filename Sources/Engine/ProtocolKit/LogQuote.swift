@@ -19,16 +19,22 @@ package struct LogQuote: Codable, Hashable, Sendable {
   }
 
   /// The words that introduce the lines, such as `its log ends with`.
-  package var introduction: String {
-    "its \(stream) \(lines.isEmpty ? "is empty" : isEnd ? "ends with" : "has")"
-  }
+  package var introduction: String { introduction(after: "its") }
 
   /// The words that follow the lines; nil if there are none.
   package var conclusion: String? { omitsStackTrace ? "and a stack trace" : nil }
 
   /// The quote as a clause of a sentence.
-  package var text: String {
+  package var text: String { text(after: "its") }
+
+  /// The same with another possessive, such as `n1's`, for a sentence whose subject is another node.
+  package func text(after possessive: String) -> String {
     let quoted: String? = lines.isEmpty ? nil : "[\(lines.joined(separator: " | "))]"
-    return [introduction, quoted, conclusion].compactMap(\.self).joined(separator: " ")
+    return [introduction(after: possessive), quoted, conclusion].compactMap(\.self)
+      .joined(separator: " ")
+  }
+
+  private func introduction(after possessive: String) -> String {
+    "\(possessive) \(stream) \(lines.isEmpty ? "is empty" : isEnd ? "ends with" : "has")"
   }
 }

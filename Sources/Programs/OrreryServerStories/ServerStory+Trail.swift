@@ -163,7 +163,8 @@ extension ServerStory {
       + "so the steps show those that followed its request"
     let doubt: String? =
       trail.datum.isDoubtful && trail.isByTime != (true, true)
-      ? "\(trail.datum.name) is known only by its digit, which may match by chance" : nil
+      ? "the steps trace \(trail.datum.name) by its digits in messages and files, which may match by chance"
+      : nil
     return [reader(on: trail), guesses.isEmpty ? nil : caveat, doubt].compactMap {
       $0.map(StoryWords.sentence)
     }

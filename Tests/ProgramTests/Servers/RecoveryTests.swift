@@ -73,7 +73,8 @@ import Testing
     let result = try run("lock", server: "refuses", script: Self.crash, servers: 2)
     #expect(result.code == 1, "\(result.output)")
     #expect(
-      result.output.contains("no client of n1 was served, although that is ready after a restart"))
+      result.output.contains("no client of n1 was served, although n1 is ready after a restart"))
+    #expect(!result.output.contains("its log"), "\(result.output)")
   }
 
   @Test func `a cluster that only reads has not recovered`() throws {

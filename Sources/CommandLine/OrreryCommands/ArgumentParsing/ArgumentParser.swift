@@ -212,11 +212,14 @@ struct ArgumentParser {
       return failure(
         "unknown option \(name)", hint: "did you mean --\(nearest.successor ?? nearest.name)?")
     }
-    let owner = table.visibleCommands.first {
+    let owners: [String] = table.visibleCommands.filter {
       $0.visibleOptions.contains { "--\($0.name)" == name }
-    }
-    return failure(
-      "unknown option \(name)", hint: owner.map { "it belongs after \(Program.name) \($0.name)" })
+    }.map(\.name)
+    let hint: String? =
+      owners.count > 1
+      ? "it belongs to verbs such as \(owners[0]) and \(owners[1])"
+      : owners.first.map { "it belongs after \(Program.name) \($0)" }
+    return failure("unknown option \(name)", hint: hint)
   }
 
   /// Returns the option that the user probably meant: the one that another verb once called so, or else the

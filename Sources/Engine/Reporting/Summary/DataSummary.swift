@@ -93,7 +93,8 @@ package struct DataSummary {
     if let waiver { return row(nil, [waiver]) }
     if !giving(.undecided).isEmpty { return row(nil, ["not ruled out; the check could not tell"]) }
     if !all.isEmpty { return row(nil, ["not exercised"]) }
-    return row(nil, [hasUnrecordedRuns ? "not recorded" : "no separate check; see the properties"])
+    if hasUnrecordedRuns { return row(nil, ["not recorded"]) }
+    return row(nil, ["no separate check; a property may cover this"])
   }
 
   /// "None", with the runs that it does not speak for.

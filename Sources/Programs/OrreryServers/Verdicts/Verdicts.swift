@@ -91,7 +91,8 @@ final class Verdicts {
     subject.symptom = symptom.kind
     subject.isSilence = subject.isSilence || rule == .servesAgain
     subject.clauses = ["\(node.id) \(masking(symptom.detail))"] + hints.map(masking)
-    subject.log = log
+    // Drivers seldom log, and after clauses about a server, "its log is empty" would read as the server's.
+    subject.log = rule == .servesAgain && log?.lines.isEmpty == true ? nil : log
     subject.log?.lines = log?.lines.map(masking) ?? []
     return InvariantViolation(of: rule.rule, kind: subject.kind(of: symptom.kind), subject: subject)
   }

@@ -77,7 +77,8 @@ struct ServiceJudge {
     let awaitsFile: Bool = survey.waits.contains { $0.hasPrefix("flock") || $0.hasPrefix("fcntl") }
     let rivalry: String? =
       awaitsFile && process.command != nil
-      ? "it is a replacement driver, and the first may hold that lock, so lengthen clients.timeout" : nil
+      ? "it is a replacement driver, and the first may hold that lock, so lengthen clients.timeout"
+      : nil
     if let excuse = rivalry ?? excuse(ofServerOf: caller) {
       let reason: String = "\(caller.node.id) \(detail); \(excuse)"
       return verdicts.leaveUndecided(.servesAgain, because: reason)
@@ -192,8 +193,9 @@ struct ServiceJudge {
     let own: [Worker] = clients.filter { $0.server === server }
     guard server.state == .ready, !own.contains(where: \.hasRecovered) else { return "" }
     let restart: String = server.lives > 1 ? " after a restart" : ""
-    let log: String = server.log.isEmpty ? "" : " (\(server.log.reason(ofStart: false).text))"
-    return "; no client of \(server.id) was served, although that is ready\(restart)\(log)"
+    let quote: String = server.log.reason(ofStart: false).text(after: "\(server.id)'s")
+    let log: String = server.log.isEmpty ? "" : " (\(quote))"
+    return "; no client of \(server.id) was served, although \(server.id) is ready\(restart)\(log)"
   }
 
   private static func words(for time: LocalTime) -> String {
