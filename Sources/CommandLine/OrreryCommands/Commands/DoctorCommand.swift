@@ -60,7 +60,10 @@ struct DoctorCommand {
     let paths = context.product.allowedScenarios()
     examinations.append(
       paths.isEmpty
-        ? Examination(status: .warn, text: "no scenarios below \(context.product.folder)/ here")
+        ? Examination(
+          status: .warn,
+          text:
+            "no scenarios below \(context.product.folder)/ here; \(Program.name) test needs none")
         : Examination(
           status: .ok, text: "\(paths.count) scenarios below \(context.product.folder)/"))
     if let path = paths.first(where: { $0.hasSuffix("swarm.json5") }) ?? paths.first {

@@ -27,7 +27,9 @@ struct TestReplay {
     var files: ServerFiles = ServerFiles(context: context, file: file)
     try files.prepare()
     if context.arguments[.faults] != nil {
-      context.hint("The tests run under faults, and then once more without, if they can run twice.")
+      context.hint(
+        "The tests run under faults. If they can run twice, a second pass without\n"
+          + "faults then checks that the servers have recovered.")
     }
     let (record, repetition): (RunRecord, ServerRerun?) = try RunCommand(context: context)
       .run(seed, leaving: &files, wantsLog: false)

@@ -88,7 +88,7 @@ extension TestTable {
       item(unnamedFailures, "failed without a name", "failed without names", nil),
       known > 0 ? (known == rows.count ? "all known" : "\(rows.count - known) new") : nil,
       item(sensitive.count, "sensitive to load", "sensitive to load", nil),
-      item(count(.expectedErrors), "with expected errors", "with expected errors", nil),
+      item(count(.expectedErrors), "with only expected errors", "with only expected errors", nil),
       item(count(.undecided), "undecided", "undecided", nil), passes,
       item(count(.passesWhenRun), "passes whenever it runs", "pass whenever they run", nil),
       item(skipped, "skipped" + reason, "skipped" + reason, nil),
