@@ -22,9 +22,9 @@ def test_a_summary_has_what_applies(lab):
 
 @pytest.mark.slow
 def test_a_page_begins_with_the_story_and_hides_the_plugins_reference(lab):
-    prepare(lab, 'time.sleep(3); post("lost")', script=[
+    prepare(lab, 'time.sleep(3); assert post("lost")', script=[
         {"at": "500ms", "do": "crash", "node": "api", "for": "500ms"}, {**LOST, "at": "3500ms"}])
-    lab.write("orrery_sim/_node.py", "import client; exit(1)")
+    lab.write("orrery_sim/_node.py", "import client")
     words = ["/usr/bin/python3", "-m", "orrery_sim._node", ".", "test_a[b]", "/top/test_c.py", "--rootdir=/top", "-x"]
     scenario = json.loads((lab.folder / "s.json5").read_text())
     scenario["clients"]["env"] = {"PYTHONPATH": "/scenario"}

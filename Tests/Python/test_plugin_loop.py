@@ -56,7 +56,9 @@ def calls(lab, monkeypatch):
 
 def outer_pytest(*options, **keywords):
     variables = {name: value for name, value in os.environ.items() if not name.startswith("PYTEST_")}
-    return subprocess.Popen([sys.executable, "-m", "pytest", *options], env={**variables, "TERM": "xterm"}, **keywords)
+    # A shell's background job ignores SIGINT, and its children would inherit that.
+    return subprocess.Popen([sys.executable, "-m", "pytest", *options], env={**variables, "TERM": "xterm"},
+                            preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL), **keywords)
 
 
 @pytest.mark.slow

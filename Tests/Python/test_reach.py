@@ -61,14 +61,14 @@ def test_parts_and_a_resumed_campaign_have_the_same_runs_and_summary(lab):
     scenario(lab, runs_per_boot=2, varies=LETTERS, faults=CRASH)
     whole = records(lab, f"{FUZZ} --seed 2 --runs 3 --jobs 2")[-1]
     assert whole["reached"] == {"restarts": 3} and whole["untested"] == [{
-        "scenario": "s", "values": ["clients.env.A=b", "clients.env.A=c"], "runs_for_values": 8,
+        "scenario": "s", "values": ["clients.env.A=a", "clients.env.A=b"], "runs_for_values": 8,
         "checkers": [], "faults": [], "unreached": []}]
     for part in "12":
         assert "untested" not in records(lab, f"{FUZZ} --seed 2 --runs 3 --jobs 1 --part {part}/2 --results {part}")[-1]
     assert records(lab, "merge 2 1") == [whole]
     lab.orrery(f"{FUZZ} --seed 2 --runs 1 --jobs 1 --results r")
     text = lab.orrery(f"{FUZZ} --runs 3 --jobs 1 --results r --resume")
-    assert "never drawn for clients.env.A: b, c the scenario's first 8 runs draw every value" in text
+    assert "never drawn for clients.env.A: a, b the scenario's first 8 runs draw every value" in text
     assert "per CPU-min" not in text and records(lab, "merge r") == [whole]
 
 

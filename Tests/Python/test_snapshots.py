@@ -284,14 +284,14 @@ def test_a_server_with_a_segment_restarts_in_a_branch(lab, fault, code):
     ("kind, lock = (ctypes.create_string_buffer(64) for _ in 'ab'); libc.pthread_mutexattr_setrobust(kind, 1); "
      "libc.pthread_mutex_init(lock, kind); libc.pthread_mutex_lock(lock); snapshot()", "a thread owns a robust mutex"),
     ("libc.syscall(56, 0x400 | signal.SIGCHLD, 0, 0, 0, 0) or time.sleep(999); snapshot()", "two processes share"),
-    ("snapshot(); os.unlink('/etc/profile')", "a run has changed /etc/profile"),
-    ("snapshot(); os.chmod('/etc/default', 0o700)", "a run has changed /etc/default"),
+    ("snapshot(); os.unlink('/etc/profile')", "a run has changed its private copy of /etc/profile"),
+    ("snapshot(); os.chmod('/etc/default', 0o700)", "a run has changed its private copy of /etc/default"),
     ("Path('/etc/default/a').touch(); snapshot(); shutil.rmtree('/etc/default'); os.mkdir('/etc/default')",
-     "a run has changed /etc/default"),
+     "a run has changed its private copy of /etc/default"),
     # An ACL that names a user, and so is more than a mode.
     ("Path('f').touch(); snapshot(); os.setxattr('f', 'system.posix_acl_access', bytes.fromhex("
      "'02000000 01000600ffffffff 02000400e8030000 04000400ffffffff 10000400ffffffff 20000400ffffffff'))",
-     "a run has changed /f"),
+     "a run has changed its private copy of /f"),
     ("pages = mmap.mmap(-1, 1, prot=mmap.PROT_READ); snapshot()", "shared memory is write-protected"),
     ("snapshot(); libc.prctl(36, 1)", "a process calls prctl"),
     ("Path('f').write_text('a'); pages = mmap.mmap(os.open('f', 0), 1, mmap.MAP_PRIVATE); snapshot(); open('f', 'w')",

@@ -36,7 +36,7 @@ def post(path, cipher=None, body=b"", prelude=b"", logs=True, wait=0):
         time.sleep(1)
         connection.sendall(request(path, body))
         time.sleep(wait)
-        connection.recv(999)
+        return connection.recv(999)
 """
 PYTHON = ["/usr/bin/python3", "-S"]
 

@@ -94,7 +94,8 @@ extension ServerStory {
     return [
       (
         span.upperBound,
-        "The test `\(test.name)`, which began on \(NodeID(node)) at \(time(span.lowerBound)), \(ending)"
+        "The test `\(test.name)`, which began on \(NodeID(node)) no earlier than "
+          + "\(time(span.lowerBound)), \(ending)"
       )
     ] + requests
   }

@@ -32,6 +32,8 @@ struct CauseSearch {
   var trial: Trial
   /// False if the search has given up leaving out stalls.
   var hasFewestStalls: Bool = true
+  /// Whether the search has ended with many stalls, among which it could not tell the one that matters.
+  private(set) var isVague: Bool = false
   /// The runs of the campaign that show the failure.
   let failing: [Trial]
   /// The seeds of the campaign's runs that do not show it.
@@ -97,14 +99,13 @@ struct CauseSearch {
         || isFinished && hasFewestStalls
     else {
       let needed: [Variation] = trial.choice.varied.filter { !$0.isRandomSource && $0 != .focus }
-      let clauses: [String] =
-        Self.clauses(of: lab.machine(of: trial), among: needed) + [
-          "many stalls together, which the reruns have not narrowed down"
-        ]
-      return isFinished
-        ? described(
-          clauses.joined(separator: ", and "), as: [Self.stallKind] + needed.map(\.rawValue))
-        : unknown
+      let others: String = Self.clauses(of: lab.machine(of: trial), among: needed)
+        .joined(separator: ", and ")
+      let text: String =
+        "many stalls together, which the reruns have not narrowed down"
+        + (others.isEmpty ? "" : "; it may only shift the timing that \(others)")
+      isVague = isFinished
+      return isFinished ? described(text, as: [Self.stallKind] + needed.map(\.rawValue)) : unknown
     }
     // A search that was cut off may have come close enough.
     return isFinished || trial.choice.varied.count <= 1 && stalls.count <= 1 ? cause : unknown

@@ -10,12 +10,16 @@ import Terminal
 
 /// Follows the runs of `orrery test`, and then finds the cause of each failure that does not come in every run.
 final class TestCauses {
+  private typealias Found = (cause: FailureCause, isVague: Bool)
+
   /// So many failing seeds of each kind are kept for a finding, and so many seeds in all as passing ones.
   private static let (mostSeeds, mostRunsKept): (Int, Int) = (12, 64)
   /// The number of reruns that the cause of one failure usually takes.
   private static let usualReruns: Double = 16
   /// The number of reruns that usually tell whether a failure needs stalls, or which variation.
   private static let roughReruns: Int = 3
+  /// How many other failing seeds are searched if the first gives only a vague cause.
+  private static let seedsAfterVagueCause: Int = 2
   /// The largest part of the time of `--for` that is set aside for causes.
   private static let largestShare: Double = 0.5
   /// Without `--for`, causes get as much time as the runs took, and at least so many seconds.
@@ -120,11 +124,17 @@ final class TestCauses {
     for (index, (group, trials)) in starts.filter({ !$0.trials.isEmpty }).enumerated() {
       _ = search(for: group, from: trials, allowing: index == 0 ? .max : Self.roughReruns, in: lab)
     }
-    return (starts.filter { !$0.trials.isEmpty } + starts.filter(\.trials.isEmpty)).map {
-      group, trials in
+    let ordered: [(group: CampaignResult.Group, trials: [Trial])] =
+      starts.filter { !$0.trials.isEmpty } + starts.filter(\.trials.isEmpty)
+    let found: [Found] = ordered.map { group, trials in
+      trials.isEmpty
+        ? (causeUnderOverload(of: group, in: lab), false) : cause(of: group, from: trials, in: lab)
+    }
+    // Only the time that is left goes to second tries.
+    return zip(ordered, found).map { start, first in
+      let group: CampaignResult.Group = start.group
       var cause: FailureCause =
-        trials.isEmpty
-        ? causeUnderOverload(of: group, in: lab) : cause(of: group, from: trials, in: lab)
+        (first.isVague ? clearerCause(of: group, from: start.trials, in: lab) : nil) ?? first.cause
       if unaccounted.contains(group.example.signature) { cause.isBeyondTolerance = false }
       return (group.example.signature, cause)
     }
@@ -174,32 +184,47 @@ final class TestCauses {
   private func search(
     for group: CampaignResult.Group, from trials: [Trial], allowing reruns: Int = .max,
     in lab: CauseLab
-  ) -> FailureCause {
+  ) -> Found {
     let passing: [UInt64] = runs.filter { !$0.signatures.contains(group.example.signature) }.map(
       \.seed)
     lab.reruns.beginSearch(allowing: reruns)
     var search: CauseSearch = CauseSearch(
       for: group, failingIn: trials, passingIn: passing.sorted(), in: lab)
-    return search.run()
+    let cause: FailureCause = search.run()
+    return (cause, search.isVague)
   }
 
   /// One seed may need long stalls where another needs none, so a test is only sensitive to load if all of them agree.
   private func cause(of group: CampaignResult.Group, from trials: [Trial], in lab: CauseLab)
-    -> FailureCause
+    -> Found
   {
-    var cause: FailureCause = search(for: group, from: trials, in: lab)
-    for first in trials.indices.dropFirst() where cause.isBeyondTolerance {
-      let other: FailureCause = search(for: group, from: Array(trials[first...]), in: lab)
-      if other.stall ?? 0 < cause.stall ?? 0 { cause = other }
+    var found: Found = search(for: group, from: trials, in: lab)
+    for first in trials.indices.dropFirst() where found.cause.isBeyondTolerance {
+      let other: Found = search(for: group, from: Array(trials[first...]), in: lab)
+      if other.cause.stall ?? 0 < found.cause.stall ?? 0 { found = other }
     }
-    return cause
+    return found
+  }
+
+  /// Searches from later seeds: a race that takes many stalls in one run often takes a single one in another.
+  ///
+  /// The first seed has failed within the tolerance, so a cause beyond it must not excuse the test.
+  private func clearerCause(of group: CampaignResult.Group, from trials: [Trial], in lab: CauseLab)
+    -> FailureCause?
+  {
+    for first in trials.indices.dropFirst().prefix(Self.seedsAfterVagueCause) {
+      let (cause, isVague): Found = search(for: group, from: Array(trials[first...]), in: lab)
+      if lab.reruns.isExhausted { break }
+      if !isVague, !cause.kinds.isEmpty, !cause.isBeyondTolerance { return cause }
+    }
+    return nil
   }
 
   /// The cause of a failure that has gone when its runs were repeated within the tolerance.
   private func causeUnderOverload(of group: CampaignResult.Group, in lab: CauseLab) -> FailureCause
   {
     let seed: UInt64 = failing[group.example.signature]?.overloaded.first ?? group.example.seed
-    let measured: FailureCause = search(for: group, from: [lab.trial(of: seed)], in: lab)
+    let measured: FailureCause = search(for: group, from: [lab.trial(of: seed)], in: lab).cause
     let isCutOff: Bool = measured.kinds.isEmpty && lab.reruns.isExhausted
     guard isCutOff || measured.kinds == [CauseSearch.stallKind] && measured.stall == nil else {
       return measured
