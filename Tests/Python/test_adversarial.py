@@ -66,18 +66,18 @@ def test_max_down_holds(lab, faults, most):
     assert max(counts) == most
 
 
-@pytest.mark.parametrize("faults", [{"preset": "adversarial"}, {"preset": "production", "mix": "restarts"}])
+# A run's first restart is never left out, so the runs must be long enough for several more.
+@pytest.mark.parametrize("faults, chaos", [
+    ({"preset": "adversarial"}, "30s"), ({"preset": "production", "mix": "restarts"}, "120s")])
 @pytest.mark.slow
-def test_a_costly_start_makes_restarts_rarer(lab, faults):
+def test_a_costly_start_makes_restarts_rarer(lab, faults, chaos):
     def restarts(calls):
         program = (ROOT / "Tests/Nodes/rotating.py").read_text()
         lab.write("costly.py", f"import os\nfor _ in range({calls}): os.getpid()\n{program}")
         server = {"command": ["/usr/bin/python3", "-S", "costly.py", "serve", "none"], "ready": {"port": 7000}}
-        scenario(lab, faults=faults, phases={"chaos": "120s", "quiet": "20s"},
-                 clients={"workload": "set", "count": 1, "rate": 2, "command": [*PROGRAM, "drive"]},
+        scenario(lab, faults=faults, phases={"chaos": chaos, "quiet": "20s"},
                  system={"protocol": "programs", "roles": {"db": 1}, "options": {"programs": {"db": server}}})
         return lab.report(lab.orrery("fuzz s.json5 --allow-scenario --seed 1 --runs 4 --json"))["reached"]["restarts"]
-    # A run's first restart is never left out, so the runs must be long enough for many more.
     assert 0 < 2 * restarts(30000) < restarts(0)
 
 
