@@ -48,6 +48,23 @@ func stop() {
 }
 func main() { go stop(); go stop(); <-done; <-done }
 """
+SHOP = """package shop
+import ("sync"; "sync/atomic"; "testing")
+var lock sync.Mutex
+var stock = 1
+func count() int { lock.Lock(); defer lock.Unlock(); return stock }
+func take() { lock.Lock(); defer lock.Unlock(); stock-- }
+func TestSoldOnce(t *testing.T) {
+  var buyers sync.WaitGroup
+  var sold atomic.Int32
+  for n := 0; n < 4; n++ {
+    buyers.Add(1)
+    go func() { defer buyers.Done(); if count() > 0 { take(); sold.Add(1) } }()
+  }
+  buyers.Wait()
+  if sold.Load() != 1 { t.Fatal("sold twice") }
+}
+"""
 HUNT = "--runs 200 --max-failures 1 --jobs 1"
 
 
@@ -118,3 +135,13 @@ def test_single_steps_leave_no_trap_flag_on_the_stack(lab):
           }
         }""")
     fuzz(lab, 0, client=["./program"], flags="--runs 1")
+
+
+@pytest.mark.slow
+def test_a_race_that_takes_many_stalls_in_one_seed_is_named_from_another(lab):
+    lab.write("go.mod", "module shop")
+    lab.write("shop_test.go", SHOP)
+    # The first failing seed of this campaign needs 17 stalls.
+    output = lab.orrery("test -q --json --seed 16 --runs 20 --jobs 1 --date 2027-06-01 -- go test .", 1)
+    [test] = lab.report(output)["tests"]
+    assert test["cause"]["text"] == "a stall of 1 us in `shop.take` (shop_test.go:6)"

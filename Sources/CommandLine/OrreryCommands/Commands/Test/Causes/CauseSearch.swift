@@ -19,6 +19,8 @@ struct CauseSearch {
   private static let expectedFailures: Int = 3
   /// The most such seeds, for a rare failure.
   private static let mostResamples: Int = 24
+  /// A cause with more stalls than this does not point to a race, which takes one for each of its two threads at most.
+  private static let mostTellingStalls: Int = 2
   /// The variations in the order in which they are left out; of two that are each enough, the later one stays.
   static let suspects: [Variation] = [
     .speed, .fileTimes, .shortTransfers, .ports, .processors, .packages, .timeOfDay, .timeZone,
@@ -94,6 +96,7 @@ struct CauseSearch {
     attempt { $0.choice.varied.removeAll { $0 == .focus } }
     // A replay has the seed's own budget.
     attempt { $0.choice.allowsOverload = true }
+    isVague = isFinished && stalls.count > Self.mostTellingStalls
     guard
       StallLengths.heldTime(by: stalls) <= lab.tolerance || isMeasuredBeyondTolerance
         || isFinished && hasFewestStalls
@@ -104,7 +107,6 @@ struct CauseSearch {
       let text: String =
         "many stalls together, which the reruns have not narrowed down"
         + (others.isEmpty ? "" : "; it may only shift the timing that \(others)")
-      isVague = isFinished
       return isFinished ? described(text, as: [Self.stallKind] + needed.map(\.rawValue)) : unknown
     }
     // A search that was cut off may have come close enough.
