@@ -19,8 +19,6 @@ struct CauseSearch {
   private static let expectedFailures: Int = 3
   /// The most such seeds, for a rare failure.
   private static let mostResamples: Int = 24
-  /// A cause with more stalls than this does not point to a race, which takes one for each of its two threads at most.
-  private static let mostTellingStalls: Int = 2
   /// The variations in the order in which they are left out; of two that are each enough, the later one stays.
   static let suspects: [Variation] = [
     .speed, .fileTimes, .shortTransfers, .ports, .processors, .packages, .timeOfDay, .timeZone,
@@ -34,8 +32,8 @@ struct CauseSearch {
   var trial: Trial
   /// False if the search has given up leaving out stalls.
   var hasFewestStalls: Bool = true
-  /// Whether the search has ended with many stalls, among which it could not tell the one that matters.
-  private(set) var isVague: Bool = false
+  /// The number of stalls in the cause; 0 unless the search has finished with some.
+  private(set) var stallsInCause: Int = 0
   /// The runs of the campaign that show the failure.
   let failing: [Trial]
   /// The seeds of the campaign's runs that do not show it.
@@ -96,7 +94,7 @@ struct CauseSearch {
     attempt { $0.choice.varied.removeAll { $0 == .focus } }
     // A replay has the seed's own budget.
     attempt { $0.choice.allowsOverload = true }
-    isVague = isFinished && stalls.count > Self.mostTellingStalls
+    if isFinished { stallsInCause = stalls.count }
     guard
       StallLengths.heldTime(by: stalls) <= lab.tolerance || isMeasuredBeyondTolerance
         || isFinished && hasFewestStalls

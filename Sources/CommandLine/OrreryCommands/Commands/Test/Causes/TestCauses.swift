@@ -10,7 +10,7 @@ import Terminal
 
 /// Follows the runs of `orrery test`, and then finds the cause of each failure that does not come in every run.
 final class TestCauses {
-  private typealias Found = (cause: FailureCause, isVague: Bool)
+  private typealias Found = (cause: FailureCause, stalls: Int)
 
   /// So many failing seeds of each kind are kept for a finding, and so many seeds in all as passing ones.
   private static let (mostSeeds, mostRunsKept): (Int, Int) = (12, 64)
@@ -18,8 +18,8 @@ final class TestCauses {
   private static let usualReruns: Double = 16
   /// The number of reruns that usually tell whether a failure needs stalls, or which variation.
   private static let roughReruns: Int = 3
-  /// How many other failing seeds are searched if the first gives only a vague cause.
-  private static let seedsAfterVagueCause: Int = 2
+  /// How many other failing seeds are searched for a cause with a single stall.
+  private static let seedsForSingleStall: Int = 3
   /// The largest part of the time of `--for` that is set aside for causes.
   private static let largestShare: Double = 0.5
   /// Without `--for`, causes get as much time as the runs took, and at least so many seconds.
@@ -128,13 +128,12 @@ final class TestCauses {
       starts.filter { !$0.trials.isEmpty } + starts.filter(\.trials.isEmpty)
     let found: [Found] = ordered.map { group, trials in
       trials.isEmpty
-        ? (causeUnderOverload(of: group, in: lab), false) : cause(of: group, from: trials, in: lab)
+        ? (causeUnderOverload(of: group, in: lab), 0) : cause(of: group, from: trials, in: lab)
     }
     // Only the time that is left goes to second tries.
     return zip(ordered, found).map { start, first in
       let group: CampaignResult.Group = start.group
-      var cause: FailureCause =
-        (first.isVague ? clearerCause(of: group, from: start.trials, in: lab) : nil) ?? first.cause
+      var cause: FailureCause = simplest(after: first, of: group, from: start.trials, in: lab)
       if unaccounted.contains(group.example.signature) { cause.isBeyondTolerance = false }
       return (group.example.signature, cause)
     }
@@ -191,7 +190,7 @@ final class TestCauses {
     var search: CauseSearch = CauseSearch(
       for: group, failingIn: trials, passingIn: passing.sorted(), in: lab)
     let cause: FailureCause = search.run()
-    return (cause, search.isVague)
+    return (cause, search.stallsInCause)
   }
 
   /// One seed may need long stalls where another needs none, so a test is only sensitive to load if all of them agree.
@@ -206,18 +205,20 @@ final class TestCauses {
     return found
   }
 
-  /// Searches from later seeds: a race that takes many stalls in one run often takes a single one in another.
+  /// Searches from later seeds while the cause has several stalls, since only a single one shows where a race is.
   ///
-  /// The first seed has failed within the tolerance, so a cause beyond it must not excuse the test.
-  private func clearerCause(of group: CampaignResult.Group, from trials: [Trial], in lab: CauseLab)
-    -> FailureCause?
-  {
-    for first in trials.indices.dropFirst().prefix(Self.seedsAfterVagueCause) {
-      let (cause, isVague): Found = search(for: group, from: Array(trials[first...]), in: lab)
+  /// It never moves the cause across the tolerance, which would change the verdict.
+  private func simplest(
+    after first: Found, of group: CampaignResult.Group, from trials: [Trial], in lab: CauseLab
+  ) -> FailureCause {
+    guard !first.cause.isBeyondTolerance else { return first.cause }
+    var best: Found = first
+    for start in trials.indices.dropFirst().prefix(Self.seedsForSingleStall) where best.stalls > 1 {
+      let other: Found = search(for: group, from: Array(trials[start...]), in: lab)
       if lab.reruns.isExhausted { break }
-      if !isVague, !cause.kinds.isEmpty, !cause.isBeyondTolerance { return cause }
+      if (1..<best.stalls).contains(other.stalls), !other.cause.isBeyondTolerance { best = other }
     }
-    return nil
+    return best.cause
   }
 
   /// The cause of a failure that has gone when its runs were repeated within the tolerance.
