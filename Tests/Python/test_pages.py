@@ -23,8 +23,9 @@ def test_a_summary_has_what_applies(lab):
 @pytest.mark.slow
 def test_a_page_begins_with_the_story_and_hides_the_plugins_reference(lab):
     # The failure needs both faults, or the story would leave one out.
-    prepare(lab, 'time.sleep(0.7); refused = socket.socket().connect_ex(("n1", 443)); time.sleep(2.3)\n'
-            'assert post("lost") or not refused', script=[
+    client = ('time.sleep(0.7); refused = socket.socket().connect_ex(("n1", 443)); time.sleep(2.3)\n'
+              'assert post("lost") or not refused')
+    prepare(lab, client, script=[
         {"at": "500ms", "do": "crash", "node": "api", "for": "500ms"}, {**LOST, "at": "3500ms"}])
     lab.write("orrery_sim/_node.py", "import client")
     words = ["/usr/bin/python3", "-m", "orrery_sim._node", ".", "test_a[b]", "/top/test_c.py", "--rootdir=/top", "-x"]

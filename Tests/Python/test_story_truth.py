@@ -278,7 +278,8 @@ def put(name, text):
     file = os.open(name, os.O_CREAT | os.O_WRONLY | os.O_APPEND)
     return os.write(file, text) and file
 os.fsync(put("copy", b"new")), os.rename("copy", "table"), {}, put("copy", b"next")"""
-for name, more in ("a rename is undone after a synced write", 'os.fsync(put("table", b"new"))'), ("a rename is undone", 0):
+for name, more in [
+        ("a rename is undone after a synced write", 'os.fsync(put("table", b"new"))'), ("a rename is undone", 0)]:
     files(name, REPLACE.format(more), fails_if=IS_OLD, options={"names": "strict"})
 files("a rollback is not synced", UNDO, fails_if='"new" in table')
 files("a rollback is synced", UNDO + ", os.sync()")
