@@ -20,6 +20,17 @@ package enum FileTree {
     #endif
   }
 
+  /// The paths below a directory, relative to it, sorted, each directory before its entries.
+  package static func entries(of root: String, below folder: String = "") -> [(
+    path: String, status: stat
+  )] {
+    names(in: "\(root)/\(folder)").flatMap { name -> [(path: String, status: stat)] in
+      guard let status = Self.status(of: "\(root)/\(folder)\(name)") else { return [] }
+      let inner = status.isDirectory ? entries(of: root, below: "\(folder)\(name)/") : []
+      return [(folder + name, status)] + inner
+    }
+  }
+
   /// Removes a tree, even where a program has made its directories read-only.
   package static func remove(_ path: String) {
     let real: [CChar] = FileName.bytes(of: path)
@@ -37,6 +48,11 @@ package enum FileTree {
   }
 }
 
+extension stat {
+  package var isDirectory: Bool { st_mode & S_IFMT == S_IFDIR }
+  package var isRegular: Bool { st_mode & S_IFMT == S_IFREG }
+}
+
 #if os(Linux)
 extension FileTree {
   /// An absolute path without its last part; empty for the root.
@@ -50,17 +66,6 @@ extension FileTree {
   package static func ancestors(of path: String) -> [String] {
     Array(sequence(first: folder(of: path), next: { folder(of: $0) }).prefix { !$0.isEmpty })
       .reversed()
-  }
-
-  /// The paths below a directory, relative to it, sorted, each directory before its entries.
-  package static func entries(of root: String, below folder: String = "") -> [(
-    path: String, status: stat
-  )] {
-    names(in: "\(root)/\(folder)").flatMap { name -> [(path: String, status: stat)] in
-      guard let status = Self.status(of: "\(root)/\(folder)\(name)") else { return [] }
-      let inner = status.isDirectory ? entries(of: root, below: "\(folder)\(name)/") : []
-      return [(folder + name, status)] + inner
-    }
   }
 
   /// Creates a directory that its owner can change, otherwise with the mode of `other`; returns true also if the name
@@ -136,8 +141,6 @@ extension FileTree {
 }
 
 extension stat {
-  package var isDirectory: Bool { st_mode & S_IFMT == S_IFDIR }
-  package var isRegular: Bool { st_mode & S_IFMT == S_IFREG }
   package var isProgram: Bool { isRegular && st_mode & 0o111 != 0 }
   package var inode: Inode { Inode(device: st_dev, number: st_ino) }
 }

@@ -13,9 +13,8 @@ package enum CampaignMemo {
   package static func lines(for key: String) -> [String]? {
     known.withLock { known in
       if known[key] == nil, let path = path(for: key),
-        let file = Descriptor.open(path, flags: O_RDONLY)
+        let bytes = FileManager.default.contents(atPath: path)
       {
-        let bytes: [UInt8] = file.bytes(at: 0, count: file.status.st_size)
         known[key] = bytes.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
       }
       return known[key]
@@ -25,10 +24,9 @@ package enum CampaignMemo {
   /// Stores lines, none of which is empty or has a zero byte.
   package static func store(_ lines: [String], for key: String) {
     known.withLock { $0[key] = lines }
-    guard let path = path(for: key), case let draft = "\(path).\(getpid())",
-      FileTree.write(lines.joined(separator: "\0"), to: draft)
-    else { return }
-    rename(draft, path)
+    guard let path = path(for: key) else { return }
+    // Another process must never read a part of the file. If it cannot be written, that process computes it again.
+    try? Data(lines.joined(separator: "\0").utf8).write(to: URL(filePath: path), options: .atomic)
   }
 
   private static func path(for key: String) -> String? {
