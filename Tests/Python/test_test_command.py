@@ -220,10 +220,15 @@ def test_a_suite_that_skips_everything_is_no_pass(lab):
     ("test", 64, "needs a COMMAND"),
     ("test -- no-such-program", 65, "there is no program no-such-program"),
     ("test --replay 1 --runs 2 -- true", 64, "--replay and --runs exclude each other"),
+    ("test --replay 1 --for 1m -- true", 64, "a single run, so omit --for"),
     ("test --faults production -- true", 64, "--faults needs servers"),
 ])
 def test_mistakes_are_explained(lab, line, code, message):
     assert message in lab.orrery(line, code, PATH=PATH)
+
+
+def test_a_replay_accepts_the_jobs_of_its_search(lab):
+    assert "replayed" in lab.orrery("test --replay 1 --jobs 2 -- echo replayed", PATH=PATH)
 
 
 def test_an_argument_may_be_empty(lab):

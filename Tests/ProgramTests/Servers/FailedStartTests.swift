@@ -180,7 +180,7 @@ import Testing
     let bench = try bench("while sleep 0.01; do :; done")
     try bench.edit("s.json5", #""3s""#, #""10h""#)
     let command = try bench.start("\(line) --allow-scenario")
-    try command.waitForErrors(containing: ": n1 yet to listen on 7000\n")
+    try command.waitForErrors(containing: ": n1 (db) yet to listen on 7000\n")
     kill(command.process.processIdentifier, SIGINT)
     #expect(try command.result().code == 130)
   }

@@ -23,22 +23,29 @@ struct StatusLine {
       cluster.isBooting
       ? "boot \(time) of at most \(DurationText.format(cluster.options.patience + cluster.options.settling))"
       : "virtual time \(time)\(hasLength ? length : "")"
-    let states: [(node: NodeID, words: String)] = cluster.nodes.compactMap { node in
-      state(of: node).map { (node.id, $0) }
+    let states: [(node: HostedNode, words: String)] = cluster.nodes.compactMap { node in
+      state(of: node).map { (node, $0) }
     }
     let kinds: [String] = states.reduce(into: []) {
       if !$0.contains($1.words) { $0.append($1.words) }
     }
     let groups: [String] = kinds.map { kind in
-      let names: [String] = states.filter { $0.words == kind }.map { "\($0.node)" }
-      let who: String =
-        names.count > Self.mostNamed ? "\(names.count) nodes" : names.joined(separator: " ")
-      return "\(who) \(kind)"
+      "\(names(of: states.filter { $0.words == kind }.map(\.node))) \(kind)"
     }
     return "\(phase): \(groups.joined(separator: "; "))"
   }
 
   func text(ofSetupOf node: HostedNode) -> String { "setup of \(node.id), at \(Self.seconds(now))" }
+
+  /// Names the nodes with their roles, as in "n1 n2 (db) n3 (app)"; the nodes of one role are adjacent.
+  private func names(of nodes: [HostedNode]) -> String {
+    guard nodes.count <= Self.mostNamed else { return "\(nodes.count) nodes" }
+    return nodes.enumerated().map { place, node in
+      let isLastOfRole: Bool = nodes.dropFirst(place + 1).first?.role != node.role
+      let role: String = cluster.options.cluster.roles[node.role].name
+      return isLastOfRole ? "\(node.id) (\(role))" : "\(node.id)"
+    }.joined(separator: " ")
+  }
 
   /// Nil for a client whose turn has not come.
   private func state(of node: HostedNode) -> String? {

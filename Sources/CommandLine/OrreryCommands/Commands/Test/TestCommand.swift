@@ -99,14 +99,16 @@ struct TestCommand {
     {
       throw CommandFailure("\(Program.name) test: --\(option) needs --faults\n", code: .usage)
     }
+    // `--jobs` is only an upper limit, which a single run meets.
     let ofCampaigns: [String] =
-      ["runs", "for", "seed", "seed-from", "jobs", "native-check"]
+      ["runs", "for", "seed", "seed-from", "native-check"]
       + CommandSpecification.optionsOfFuzz.map(\.name)
     guard context.arguments[.replay] != nil,
       let rival = context.arguments.givenOptions.first(where: ofCampaigns.contains)
     else { return }
     throw CommandFailure(
-      "\(Program.name) test: --replay and --\(rival) exclude each other\n", code: .usage)
+      "\(Program.name) test: --replay and --\(rival) exclude each other\n"
+        + "  --replay repeats a single run, so omit --\(rival)\n", code: .usage)
   }
 
   /// Returns the servers of `--with`; nil without that option.

@@ -106,7 +106,7 @@ struct TestSummary {
           + [example?.replay].compactMap(\.self))
     }
     let omitted: Int = sensitive.count - Self.mostNames
-    text.write("", lines: omitted > 0 ? ["\(omitted) more, which --json and --junit list"] : [])
+    text.write("", lines: Self.rest(omitted, listedBy: "--json or --junit"))
   }
 
   private func writeExpectedErrors() {
@@ -121,7 +121,13 @@ struct TestSummary {
         "", lines: wrap("\(test.name), in \(runs)") + wrap(test.tally.expectedError?.message ?? ""))
     }
     let omitted: Int = tests.count - Self.mostExamples
-    text.write("", lines: omitted > 0 ? ["\(omitted) more, which --json lists"] : [])
+    text.write("", lines: Self.rest(omitted, listedBy: "--json"))
+  }
+
+  /// Says how many tests a list has left out, and how to see them; nothing if it is complete.
+  private static func rest(_ omitted: Int, listedBy options: String) -> [String] {
+    guard omitted > 0 else { return [] }
+    return ["and \(TextLayout.counted(omitted, noun: "more test")); add \(options) to list all"]
   }
 
   private func wrap(_ words: String) -> [String] {
@@ -201,7 +207,7 @@ struct TestSummary {
       rows.isEmpty || review.result.unknown.count > 0 ? review.gaps : review.omissions
     let partial: [String] = names(of: .passesWhenRun, after: "in the runs that ran them: ")
     let all: [(String, [String])] = [
-      ("fails", omitted > 0 ? ["\(omitted) more, which --json and --junit list"] : []),
+      ("fails", Self.rest(omitted, listedBy: "--json or --junit")),
       ("passes", names(of: .alwaysPasses) + partial + unnamedPasses),
       ("skipped", names(of: .skipped)),
       ("runs", focus), ("stalls", stalls),

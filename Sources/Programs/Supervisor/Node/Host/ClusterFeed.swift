@@ -61,7 +61,7 @@ package final class ClusterFeed: Sendable {
     let last: Status? = taken.withLock { $0 }
     let start: String = last.map { "\($0.text); " } ?? ""
     var status: Status = Status(
-      time: last?.time ?? 0, text: "\(start)\(thread.description) is busy")
+      time: last?.time ?? 0, text: "\(start)\(thread.description) is using the CPU")
     status.lines = news?.lines ?? []
     return status
   }
