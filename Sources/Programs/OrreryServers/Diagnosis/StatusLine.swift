@@ -1,5 +1,6 @@
 import Determinism
 import ProtocolKit
+import Simulation
 import Text
 
 /// Tells somebody who waits for a run how far it has come, in one short line.
