@@ -11,6 +11,15 @@ import Traces
 enum GoldenRuns {
   static let paths = Repository.files(in: "traces", suffix: ".trace")
 
+  /// Whether the scenario expects a finding; so does one that cannot be read, whose test then fails.
+  static func expectsFinding(_ path: String) -> Bool {
+    guard let golden = try? GoldenTrace(try Repository.text("traces/\(path)"), file: path),
+      let scenario = try? Repository.scenario("\(golden.scenario).json5"),
+      case .clean = scenario.expectation
+    else { return true }
+    return false
+  }
+
   static func expectRepeated(_ path: String) throws {
     let golden = try GoldenTrace(try Repository.text("traces/\(path)"), file: path)
     let scenario = try Repository.scenario("\(golden.scenario).json5")
@@ -31,9 +40,13 @@ enum GoldenRuns {
   }
 }
 
-/// A sixth of them, some of every system, in a debug build; the gate repeats all in a release build.
+/// Those that expect a finding and a sixth of the others, in a debug build.
+///
+/// The gate repeats all in a release build, but does not look at which property they violate.
 @Suite(.enabled(if: isAuditing)) struct GoldenRunAudits {
-  @Test(arguments: GoldenRuns.paths.enumerated().filter { $0.offset % 6 == 3 }.map(\.element))
+  @Test(
+    arguments: GoldenRuns.paths.enumerated()
+      .filter { $0.offset % 6 == 3 || GoldenRuns.expectsFinding($0.element) }.map(\.element))
   func `a golden run repeats bit for bit`(path: String) throws {
     try GoldenRuns.expectRepeated(path)
   }

@@ -114,14 +114,14 @@ extension PBFTFixtures {
   private let node: NodeID = NodeID(1)
 
   /// The rule that some steps break, at once or at the end of the run.
-  private func broken(by steps: (inout PBFTRules) throws -> Void) -> String? {
+  private func broken(liars: Int = 0, by steps: (inout PBFTRules) throws -> Void) -> String? {
+    var configuration = PBFTConfiguration(members: members)
+    configuration.lyingReplicas = liars
     let clients = VotingClient.Configuration(
       client: .init(workload: KeyValueWorkload(), servers: members, clients: Membership([client])),
       replyQuorum: 2)
     var rules = PBFTRules(
-      configuration: .init(
-        members.nodes, play: PBFTConfiguration(members: members), others: clients),
-      nodeCount: 5)
+      configuration: .init(members.nodes, play: configuration, others: clients), nodeCount: 5)
     do {
       try steps(&rules)
       try rules.observeEnd()
@@ -211,6 +211,18 @@ extension PBFTFixtures {
       }
     }
     #expect(rule == "pbft-at-most-once")
+  }
+
+  @Test(arguments: [false, true]) func aLiarsPositionIsNoSecondExecution(isLiarFirst: Bool) {
+    let read = ServiceRequest<KeyValueStore>(id: RequestID(1), body: .query(.init(key: 0)))
+    let deliveries = [(replica: node, position: 1), (replica: NodeID(0), position: 2)]
+    let rule = broken(liars: 1) { rules in
+      rules.observeSend(of: .request(read), from: client, to: node)
+      for (replica, position) in isLiarFirst ? deliveries.reversed() : deliveries {
+        try rules.observe(.delivered(Proposal(read, from: client), position: position), by: replica)
+      }
+    }
+    #expect(rule == nil)
   }
 
   @Test(arguments: [false, true]) func aResultNeedsACorrectSender(isSent: Bool) {

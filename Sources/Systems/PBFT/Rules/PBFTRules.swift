@@ -40,6 +40,8 @@ struct PBFTRules: Invariants, RuleKeeper {
   /// The first missing quorum or certificate, reported at the end: the run may show a divergence first.
   var doubt: InvariantViolation?
 
+  /// The replicas whose executions are judged: the correct ones, and those that are faulty only by a wipe.
+  private let executors: [NodeID]
   private var order: TotalOrder
   private var results: SortedMap<NodeID, ChunkedMap<RequestID, UInt64>> = SortedMap()
   /// Where each request of each client was first executed.
@@ -60,7 +62,8 @@ struct PBFTRules: Invariants, RuleKeeper {
     faulty = FaultyReplicas(pbft)
     ghosts = MemberMap(repeating: Ghost(), of: pbft.members)
     timeouts = MemberMap(repeating: pbft.viewTimeout, of: pbft.members)
-    order = TotalOrder(replicas: faulty.correct, maxSessions: pbft.maxSessions)
+    executors = faulty.correct
+    order = TotalOrder(replicas: executors, maxSessions: pbft.maxSessions)
   }
 
   mutating func observe(step: MachineStep<PBFTMessage>) throws(InvariantViolation) {
@@ -139,6 +142,8 @@ struct PBFTRules: Invariants, RuleKeeper {
   private mutating func judge(delivery proposal: Proposal, at position: Int, by node: NodeID)
     throws(InvariantViolation)
   {
+    // Positions are compared across replicas, which holds only for those that must share one order.
+    guard executors.contains(node) else { return }
     try order.deliver(proposal, at: position, by: node)
     guard let caller = proposal.caller else { return }
     let first = positions[caller.client]?[caller.request] ?? position
