@@ -7,7 +7,9 @@ import Text
 /// `go test`, which builds natively and hands each package's test program to `-exec`.
 enum GoBuild {
   /// By default as many tests run in parallel as there are processors, and a node has one.
-  private static let defaults: [String] = ["-test.v=true", "-test.parallel=8"]
+  private static let parallelTests: Int = 8
+  /// Texts of a program with Ginkgo 2, which exits if `-test.parallel` is given; a fork may have only the second.
+  private static let marksOfGinkgo: [String] = ["onsi/ginkgo/v2", "Use of go test -parallel"]
   /// How many packages `go test` runs at a time on a machine with as many processors.
   private static let usualLanes: Int = 8
 
@@ -55,11 +57,34 @@ enum GoBuild {
     } adjusting: { (launch: inout RecordedTests.Launch) -> PlannedArguments in
       launch.variables = []
       launch.suite = importPath(of: launch.folder) ?? RecordedTests.name(of: launch)
-      launch.arguments =
-        defaults + launch.arguments.filter { !$0.hasPrefix("-test.v=") && !isTemporary($0) }
+      launch.arguments.removeAll { $0.hasPrefix("-test.v=") || isTemporary($0) }
+      allowParallelTests(in: &launch, with: environment)
+      launch.arguments.insert("-test.v=true", at: 0)
       return PlannedArguments(
         ofGo: launch.arguments, canShuffle: launch.mentions(PlannedArguments.markOfGo),
         spell: CommandSecrets.current.scripted)
+    }
+  }
+
+  /// Lets tests run in parallel, as they do natively, since they may wait for each other.
+  private static func allowParallelTests(
+    in launch: inout RecordedTests.Launch, with environment: EnvironmentChange
+  ) {
+    let built: RecordedTests.Launch = launch
+    if !marksOfGinkgo.contains(where: { built.mentions($0) }) {
+      launch.arguments.insert("-test.parallel=\(parallelTests)", at: 0)
+    } else if environment.value(of: "GOMAXPROCS") == nil, hasParallelTests(in: built.folder) {
+      // This is the option's default. It also changes Go's scheduler, so only a package that needs it gets it.
+      launch.variables.append("GOMAXPROCS=\(parallelTests)")
+    }
+  }
+
+  /// Whether a test in a folder calls `t.Parallel`; the program cannot tell, since it has uncalled methods too.
+  private static func hasParallelTests(in folder: String) -> Bool {
+    FileTree.names(in: folder).contains { (name: String) -> Bool in
+      guard name.hasSuffix("_test.go") else { return false }
+      let source: Data? = FileManager.default.contents(atPath: "\(folder)/\(name)")
+      return source?.contains(text: ".Parallel()") == true
     }
   }
 
