@@ -40,7 +40,7 @@ enum RecordedTests {
     #"ln "$1" "$record/program" 2>/dev/null || cp "$1" "$record/program""#
   private static let ofShell: [String] = ["_", "PWD", "OLDPWD", "SHLVL", "PATH"]
 
-  /// The command that starts all programs in a fixed order; `build` gets the recorder's relative path.
+  /// The command that starts all programs in a fixed order; `build` gets the recorder's path.
   ///
   /// With `inPlace` the programs run where the tool has put them, and otherwise as copies. Up to `lanes` of them
   /// run at a time if a run's plan says so. `adjust` returns the arguments through which a program follows the plan.
@@ -123,13 +123,19 @@ enum RecordedTests {
         launch.copy.map({ rename($0, target) == 0 })
           ?? ((try? FileManager.default.copyItem(atPath: launch.program, toPath: target)) != nil)
       else { throw BuildFolder.failure(target) }
-      program = #""$top"/"# + NativeBuild.quoted("\(folder.path)/\(name)")
+      program = spelling(of: name, in: folder)
     }
     let spell: (String) -> String = CommandSecrets.current.scripted
     let exports: [String] = launch.variables.map { "export \(spell($0))" }
     let start: [String] = ["exec", program ?? ""] + arguments.words
     return (["cd \(place)"] + exports + arguments.preparation + [start.joined(separator: " ")])
       .joined(separator: " &&\n  ")
+  }
+
+  /// How the script names a file of its build, whose folder may lie outside the current one.
+  static func spelling(of file: String, in folder: BuildFolder) -> String {
+    let path: String = NativeBuild.quoted("\(folder.path)/\(file)")
+    return folder.path.hasPrefix("/") ? path : #""$top"/"# + path
   }
 
   /// How the script names a path; nil if a node's own `/tmp` covers it.

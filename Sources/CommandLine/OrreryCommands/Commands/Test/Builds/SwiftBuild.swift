@@ -3,8 +3,15 @@ import OrreryPlatform
 import OrreryRunners
 import Terminal
 
-/// `swift test`, which builds natively; a run starts the test program once for XCTest and once for Swift Testing.
+/// `swift test`, which builds natively; a run starts each test program once for XCTest and once for Swift Testing.
 enum SwiftBuild {
+  private struct TestProgram {
+    /// The line of the script that makes this the program which its functions start.
+    let choice: String
+    /// The names of all its tests of XCTest; none if that library is disabled.
+    let tests: [String]
+  }
+
   /// By default `--parallel` starts as many processes as there are processors, and a node has one.
   private static let workers: String = "8"
   /// The files that replace SwiftPM's entry point with one that runs only XCTest.
@@ -28,26 +35,30 @@ enum SwiftBuild {
     }
     let products: String =
       try NativeBuild.run(build + ["--show-bin-path"], with: environment).last ?? ""
-    let program: String = try program(in: products, named: options.all("--test-product").last)
+    let paths: [String] =
+      try SwiftPackage.described(by: words[0], options: options, with: environment)
+      .testPrograms(in: products, of: options.all("--test-product").last)
     let package: String = MachinePath.absolute(options.all("--package-path").last ?? "")
-    guard let place = RecordedTests.spelling(of: package),
-      let start = RecordedTests.spelling(of: program)
-    else {
+    let starts: [String] = paths.compactMap { RecordedTests.spelling(of: $0) }
+    guard let place = RecordedTests.spelling(of: package), starts.count == paths.count else {
       throw CommandFailure(
         badInput: "\(Program.name) test: a run cannot see \(package) or \(products)\n"
           + "  start the command in a folder above both\n")
     }
-    let listing: [String] =
-      options.isEnabled("xctest") ?? true
-      ? try NativeBuild.run([program, "--list-tests"], with: environment) : []
-    let tests: [String] = listing.filter { $0.contains("/") && !$0.contains(" ") }
+    var programs: [TestProgram] = []
+    for (path, start) in zip(paths, starts) {
+      let listing: [String] =
+        options.isEnabled("xctest") ?? true
+        ? try NativeBuild.run([path, "--list-tests"], with: environment) : []
+      let tests: [String] = listing.filter { $0.contains("/") && !$0.contains(" ") }
+      programs.append(TestProgram(choice: "program=\(start)", tests: tests))
+    }
     let folder: BuildFolder = try BuildFolder(of: words, named: "swift")
     defer { FileTree.remove(folder.scratch) }
-    // The program stays in place, since it finds its resources beside itself.
-    let lines: [String] =
-      ["top=$PWD", "program=\(start)", "cd \(place) || exit", SwiftTestScript.functions]
-      + (try steps(for: tests, in: package, options: options, folder: folder))
-      + [#"exit "$code""#, ""]
+    // The programs stay in place, since they find their libraries and resources beside themselves.
+    let calls: [String] = try steps(for: programs, in: package, options: options, folder: folder)
+    let opening: [String] = ["top=$PWD", "cd \(place) || exit", SwiftTestScript.functions]
+    let lines: [String] = opening + calls + [#"exit "$code""#, ""]
     let (head, secrets): (String, [String]) = CommandSecrets.current.parameters(
       for: options.ofSwiftTesting)
     try OutputFile.write(head + lines.joined(separator: "\n"), to: folder.draft + "/run")
@@ -55,43 +66,35 @@ enum SwiftBuild {
     return ["sh", folder.path + "/run"] + secrets
   }
 
-  /// The test program among the products; of several the newest, since a renamed package leaves its old one.
-  private static func program(in products: String, named product: String?) throws(CommandFailure)
-    -> String
-  {
-    let age = { (path: String) -> Int in FileTree.modificationTime(of: path)?.tv_sec ?? 0 }
-    let paths: [String] = FileTree.names(in: products).sorted()
-      .filter { $0.hasSuffix((product ?? "") + ".xctest") }.map { "\(products)/\($0)" }
-    guard let path = paths.max(by: { age($0) < age($1) }) else {
-      throw CommandFailure(
-        "\(Program.name) test: swift has built no test program in \(products)\n"
-          + "  check that the package has a test target, and leave out --skip-build and --build-system\n",
-        code: .inconclusive)
-    }
-    return path
-  }
-
-  /// The calls of the script's functions, one for each library that is enabled; `all` are the tests of XCTest.
+  /// The calls of the script's functions; as under SwiftPM, XCTest runs in all programs before Swift Testing does.
   private static func steps(
-    for all: [String], in package: String, options: SwiftTestOptions, folder: BuildFolder
+    for programs: [TestProgram], in package: String, options: SwiftTestOptions, folder: BuildFolder
   ) throws(CommandFailure) -> [String] {
+    var lines: [String] = []
+    for (index, program) in programs.enumerated() {
+      let tests: [String] = try selected(from: program.tests, by: options)
+      guard !tests.isEmpty else { continue }
+      lines.append(program.choice)
+      if options.isParallel {
+        let file: String = "tests-\(index + 1)"
+        try OutputFile.write(tests.joined(separator: "\n") + "\n", to: "\(folder.draft)/\(file)")
+        let count: String = NativeBuild.quoted(options.all("--num-workers").last ?? workers)
+        lines.append("xctest_each \(count) \(RecordedTests.spelling(of: file, in: folder))")
+      } else {
+        let names: String = NativeBuild.quoted(tests.joined(separator: ","))
+        lines.append(tests.count == program.tests.count ? "xctest" : "xctest \(names)")
+      }
+    }
     let hasEntryPoint: Bool = entryPoints.contains {
       FileTree.modificationTime(of: "\(package)/\($0)") != nil
     }
-    let arguments: [String] = options.ofSwiftTesting.map(CommandSecrets.current.scripted)
-    let swiftTesting: [String] =
-      options.isEnabled("swift-testing") ?? !hasEntryPoint
-      ? [(["swift_testing"] + arguments).joined(separator: " ")] : []
-    let tests: [String] = try selected(from: all, by: options)
-    // An empty name selects nothing, so XCTest reports that it has run no test.
-    guard !tests.isEmpty else { return swiftTesting.isEmpty ? ["xctest ''"] : swiftTesting }
-    guard options.isParallel else {
-      let names: String = NativeBuild.quoted(tests.joined(separator: ","))
-      return [tests.count == all.count ? "xctest" : "xctest \(names)"] + swiftTesting
+    if options.isEnabled("swift-testing") ?? !hasEntryPoint {
+      let arguments: [String] = options.ofSwiftTesting.map(CommandSecrets.current.scripted)
+      let call: String = (["swift_testing"] + arguments).joined(separator: " ")
+      for program in programs { lines += [program.choice, call] }
     }
-    try OutputFile.write(tests.joined(separator: "\n") + "\n", to: folder.draft + "/tests")
-    let count: String = NativeBuild.quoted(options.all("--num-workers").last ?? workers)
-    return [#"xctest_each \#(count) "$top"/\#(folder.path)/tests"#] + swiftTesting
+    // An empty name selects nothing, so XCTest reports that it has run no test.
+    return lines.isEmpty ? [programs[0].choice, "xctest ''"] : lines
   }
 
   /// The tests of XCTest that some `--filter` matches and no `--skip`.
