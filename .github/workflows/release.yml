@@ -29,7 +29,8 @@ jobs:
     needs: package
     runs-on: ubuntu-24.04-arm
     timeout-minutes: 30
-    container: { image: "debian:12", options: --security-opt seccomp=unconfined --security-opt apparmor=unconfined }
+    # Ubuntu 24.04 denies an unprivileged container the user namespaces that the supervisor needs.
+    container: { image: "debian:12", options: --privileged }
     steps:
       - uses: actions/checkout@v4
         with: { persist-credentials: false }
@@ -67,6 +68,7 @@ jobs:
           scenarios: examples/servers/sqlite/failpoints.json5
           arguments: --runs 30 --seed 1
           seed-from: ""
+      # The action has lifted Ubuntu's restriction of user namespaces, without which this container could run no server.
       - name: Build and try the image
         run: |
           docker build -f .github/release.Dockerfile -t "$IMAGE" \
