@@ -16,6 +16,9 @@ enum SwiftBuild {
   private static let workers: String = "8"
   /// The files that replace SwiftPM's entry point with one that runs only XCTest.
   private static let entryPoints: [String] = ["Tests/XCTMain.swift", "Tests/LinuxMain.swift"]
+  /// The function in which SwiftPM 6.3 itself crashes now and then, whatever the package.
+  private static let placeOfCrash: String = "_dispatch_event_loop_drain"
+  private static let mostTries: Int = 3
 
   /// Whether a command is a `swift test` that runs tests.
   static func accepts(_ words: [String]) -> Bool {
@@ -31,10 +34,10 @@ enum SwiftBuild {
     let build: [String] = [words[0], "build"] + options.ofBuild
     if !options.has("--skip-build") {
       NativeBuild.announce("building the tests with swift", in: context)
-      try NativeBuild.run(build + ["--build-tests"], with: environment) { $0.hasPrefix("[") }
+      try output(of: build + ["--build-tests"], with: environment)
     }
     let products: String =
-      try NativeBuild.run(build + ["--show-bin-path"], with: environment).last ?? ""
+      try output(of: build + ["--show-bin-path"], with: environment).last ?? ""
     let paths: [String] =
       try SwiftPackage.described(by: words[0], options: options, with: environment)
       .testPrograms(in: products, of: options.all("--test-product").last)
@@ -64,6 +67,22 @@ enum SwiftBuild {
     try OutputFile.write(head + lines.joined(separator: "\n"), to: folder.draft + "/run")
     try folder.publish()
     return ["sh", folder.path + "/run"] + secrets
+  }
+
+  /// The lines that a command of SwiftPM prints; it is tried again after a crash of SwiftPM's own.
+  @discardableResult
+  static func output(of words: [String], with environment: EnvironmentChange)
+    throws(CommandFailure) -> [String]
+  {
+    var tries: Int = 1
+    while true {
+      do throws(CommandFailure) {
+        return try NativeBuild.run(words, with: environment) { $0.hasPrefix("[") }
+      } catch {
+        guard tries < mostTries, error.text.contains(placeOfCrash) else { throw error }
+        tries += 1
+      }
+    }
   }
 
   /// The calls of the script's functions; as under SwiftPM, XCTest runs in all programs before Swift Testing does.

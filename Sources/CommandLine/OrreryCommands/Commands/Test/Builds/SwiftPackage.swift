@@ -35,7 +35,7 @@ struct SwiftPackage: Decodable {
       for value in options.all(option) { words += [option, value] }
     }
     words += ["describe", "--type", "json"]
-    let lines: [String] = try NativeBuild.run(words, with: environment)
+    let lines: [String] = try SwiftBuild.output(of: words, with: environment)
     // Warnings about the manifest stand around the description.
     guard let first = lines.lastIndex(of: "{"), let last = lines[first...].firstIndex(of: "}"),
       let described = try? JSONDecoder().decode(
