@@ -47,13 +47,31 @@ let isRoot: Bool = {
 /// With more cores, batch mode is sooner done, because many modules form one chain of dependencies.
 let mostCoresForWholeModules = 4
 
+/// Whether the build system may be Swift Build, and not the native one.
+///
+/// SwiftPM does not tell a manifest. From Swift 6.4 it is the default, and before that the command must ask for it.
+/// SwiftPM keeps the first answer until the environment changes, which `ORRERY_WHOLE_MODULES=0` does.
+let mayUseSwiftBuild: Bool = {
+  #if compiler(>=6.4)
+    return true
+  #elseif os(Linux)
+    let command: Data =
+      FileHandle(forReadingAtPath: "/proc/\(getppid())/cmdline")?.availableData ?? Data()
+    let words: [Substring] = String(decoding: command, as: UTF8.self).split { "\0=".contains($0) }
+    return zip(words, words.dropFirst()).contains { $0 == "--build-system" && $1 == "swiftbuild" }
+  #else
+    return false
+  #endif
+}()
+
 /// On few cores a debug build compiles each module in one job, unless `ORRERY_WHOLE_MODULES=0`.
 ///
-/// A build from clean is then faster, and one after an edit slower.
+/// A build from clean is then faster, and one after an edit slower. Swift Build fails with these flags.
 let wholeModules: [SwiftSetting] =
   isOn(
     "ORRERY_WHOLE_MODULES",
-    usual: isRoot && ProcessInfo.processInfo.activeProcessorCount <= mostCoresForWholeModules)
+    usual: isRoot && !mayUseSwiftBuild
+      && ProcessInfo.processInfo.activeProcessorCount <= mostCoresForWholeModules)
   ? [
     // With `-num-threads` each file still gets an object file, which SwiftPM expects.
     .unsafeFlags(
@@ -572,9 +590,15 @@ let otherTargets: [Target] = [
     swiftSettings: strict),
 ]
 
+/// Swift Build would link a debug test that depends on the program with `standalone`, which fails.
+///
+/// The tests only start the program, and `swift test` builds it in any case.
+let unlinked: Set<String> = mayUseSwiftBuild ? ["orrery"] : []
+
 let tests: [Target] = testable.map {
   .testTarget(
-    name: $0.name, dependencies: $0.dependencies.map { .byName(name: $0) },
+    name: $0.name,
+    dependencies: $0.dependencies.filter { !unlinked.contains($0) }.map { .byName(name: $0) },
     exclude: pages(in: "Tests/\($0.name)") + ($0.name == "SystemsTests" ? omittedTests() : []),
     swiftSettings: strict + (busy.contains($0.name) ? optimized : []))
 }

@@ -16,8 +16,10 @@ step() { printf '\n== %s (at %ss)\n' "$1" "$SECONDS"; }
 
 # SwiftPM 6.3 itself crashes now and then, in libdispatch, so it gets three tries. A crash of the compiler or of a
 # test is exit code 1. `swift run` becomes the program that it has built, whose crash must count.
+# The checks look into the folders of the native build system. A later --build-system overrides this one.
 swift() {
   local status attempt
+  case $1 in build | run | test) set -- "$1" --build-system native "${@:2}" ;; esac
   for attempt in 1 2 3; do
     status=0
     command swift "$@" || status=$?
@@ -172,6 +174,8 @@ edit_folder=.build/programs
 build_for_edits() {
   export ORRERY_WHOLE_MODULES=0
   build --scratch-path "$edit_folder" --product orreryPackageTests
+  # From Swift 6.4 the manifest does not let the tests depend on the program that they start.
+  build --scratch-path "$edit_folder" --product orrery
 }
 
 # `test_for_edits FILTER` runs the Swift tests of that build; an empty filter selects all.
