@@ -44,7 +44,6 @@ SUITES = [
     ("--filter Adds --skip First", 0, {"B.testAdds": "passed", "Middle.testAdds()": "passed"}),
     ("--filter nothing", 2, {}),
     ("--filter Adds --filter A/testBreaks", 1, {**PASSES, "A.testBreaks": "failed"}),
-    ("--filter Adds --filter A/testCrashes", 1, {**PASSES, "A.testCrashes": "unfinished"}),
     ("--filter Adds --filter First.testBreaks", 1, {**PASSES, "First.testBreaks()": "failed"}),
     ("--filter Adds --filter Middle.testBreaks", 1, {**PASSES, "Middle.testBreaks()": "failed"}),
     ("--filter Adds --filter B/testBreaks --parallel --disable-swift-testing", 1,
@@ -67,6 +66,9 @@ def test_each_build_system_runs_the_present_targets(lab):
     for system in systems:
         for options, code, outcomes in SUITES:
             assert run(system, "--skip-build " + options) == (code, outcomes), (system, options)
+    # A crash ends only its own target's program.
+    assert run("swiftbuild", "--skip-build --filter Adds --filter A/testCrashes") == (
+        1, {**PASSES, "A.testCrashes": "unfinished"})
     assert run("swiftbuild", "--skip-build --filter First.testCrashes --filter Middle.testAdds") == (
         1, {"First.testCrashes()": "unfinished", "Middle.testAdds()": "passed"})
 
