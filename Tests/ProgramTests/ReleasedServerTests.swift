@@ -20,7 +20,7 @@ import Testing
     return try result.record(result.lines.last)
   }
 
-  @Test(arguments: ["9a96c779", "ae69bd2b", "4f44580c"])
+  @Test(arguments: ["9a96c779", "ae69bd2b", "4f44580c", "3d23df12"])
   func `the capsule loses a write, until the server syncs`(release: String) throws {
     let bench = try workbench(of: release)
     let failing = try report("replay lost-write.capsule", in: bench)

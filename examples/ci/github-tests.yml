@@ -1,5 +1,5 @@
 # Looks for flaky tests in every change. Copy it to .github/workflows/flaky.yml, and replace the packages, the command,
-# and OWNER/orrery@<tag>, which stands for a release of Orrery after 0.5.0; earlier ones ignore `command`.
+# and OWNER/orrery, which stands for a repository of Orrery that has a release.
 name: flaky tests
 on: pull_request
 permissions: { contents: read }
@@ -12,7 +12,7 @@ jobs:
       - uses: actions/checkout@v4
       - name: Install what the tests need, since a run has no internet
         run: sudo apt-get update && sudo apt-get install -y redis-server python3-pytest python3-redis
-      - uses: OWNER/orrery@<tag>
+      - uses: OWNER/orrery@v0.6.0
         with:
           command: python3 -m pytest tests/
           services: redis

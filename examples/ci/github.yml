@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v4
       - name: Install what the scenario starts
         run: sudo apt-get update && sudo apt-get install -y postgresql python3-psycopg2
-      - uses: OWNER/orrery@v0.5.0
+      - uses: OWNER/orrery@v0.6.0
         id: orrery
         # A change gets a few minutes with seeds that follow from its commit; the night gets an hour with fresh ones.
         with:

@@ -5,7 +5,7 @@
 #     security_opt = ["seccomp:unconfined", "apparmor:unconfined"]
 # A host with Ubuntu 24.04 also needs: sysctl kernel.apparmor_restrict_unprivileged_userns=0
 simulation:
-  image: ghcr.io/OWNER/orrery:0.5.0
+  image: ghcr.io/OWNER/orrery:0.6.0
   timeout: 30m
   variables: { DEBIAN_FRONTEND: noninteractive }
   before_script:

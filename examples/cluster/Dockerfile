@@ -4,7 +4,7 @@
 # Replay a finding in the image that found it:
 #   docker run --rm --security-opt seccomp=unconfined --security-opt apparmor=unconfined \
 #     registry.example/simulation orrery replay /app/simulation/swarm.json5@SEED --allow-scenario
-FROM ghcr.io/OWNER/orrery:0.5.0
+FROM ghcr.io/OWNER/orrery:0.6.0
 RUN apt-get update \
   && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends postgresql python3-psycopg2 \
   && rm -rf /var/lib/apt/lists/* \

@@ -11,7 +11,7 @@ jobs:
       - uses: actions/checkout@v4
       - name: Install what the scenario starts
         run: sudo apt-get update && sudo apt-get install -y postgresql python3-psycopg2
-      - uses: OWNER/orrery@v0.5.0
+      - uses: OWNER/orrery@v0.6.0
         with:
           scenarios: simulation/swarm.json5
           arguments: --runs 2000
@@ -24,7 +24,7 @@ jobs:
     if: ${{ !cancelled() }}
     runs-on: ubuntu-24.04
     steps:
-      - uses: OWNER/orrery@v0.5.0
+      - uses: OWNER/orrery@v0.6.0
         with: { real-servers: "false" }
       - uses: actions/download-artifact@v4
         with: { pattern: "part-*", path: parts }

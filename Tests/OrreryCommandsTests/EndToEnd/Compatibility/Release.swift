@@ -19,6 +19,8 @@ struct Release: Sendable, CustomStringConvertible {
   static let v9a96c779 = Release(description: "9a96c779")
   static let ae69bd2b = Release(description: "ae69bd2b")
   static let v4f44580c = Release(description: "4f44580c")
+  /// It has stored files and scenarios, but no recorded runs.
+  static let v3d23df12 = Release(description: "3d23df12")
 
   /// The commit.
   let description: String
