@@ -30,9 +30,10 @@ import Text
     }
   }
 
-  @Test func `the README is short, and shows the scenario that its first command runs`() throws {
+  @Test func `the README is short, and links to the scenario that its first command runs`() throws {
     let readme = try Repository.text("README.md")
-    #expect(readme.contains("```json5\n\(try Repository.text("examples/orders.json5"))```"))
+    let command = try #require(readme.firstMatch(of: /swift run orrery fuzz (\S+)/))
+    #expect(readme.contains("](Scenarios/\(command.1).json5)"))
     #expect(readme.split(whereSeparator: \.isWhitespace).count <= 900)
   }
 }
