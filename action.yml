@@ -149,8 +149,9 @@ runs:
         fi
         echo "exit-code=$status" >>"$GITHUB_OUTPUT"
         # An artifact would leave out the hidden files of a server's data, and lose their modes.
-        if test -d .orrery/runs; then
-          tar -czSf "$reports/runs.tar.gz" -C .orrery runs || echo "::warning::runs.tar.gz is incomplete"
+        state=${ORRERY_STATE_DIR:-.orrery}
+        if test -d "$state/runs"; then
+          tar -czSf "$reports/runs.tar.gz" -C "$state" runs || echo "::warning::runs.tar.gz is incomplete"
         fi
         if test -n "$INPUT_PART" && test "$status" -le 2; then exit 0; fi
         exit "$status"

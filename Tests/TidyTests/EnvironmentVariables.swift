@@ -56,6 +56,14 @@ struct VariableGroup {
         "ORRERY_SNAPSHOTS",
         "`off` makes every run boot without [a snapshot](../guides/snapshots.md), and `log` prints each restore."
       ),
+      (
+        "ORRERY_STATE_DIR",
+        "[The state folder](state-folder.md), by default `.orrery` in the current folder."
+      ),
+      (
+        "XDG_STATE_HOME",
+        "A read-only project has its state folder in `orrery/` below this folder, by default `~/.local/state`."
+      ),
       ("XDG_CACHE_HOME", "The cache lies in `orrery/` below this folder, by default `~/.cache`."),
       ("HOME", "Orrery looks here for `.cache`, and for Python packages in `.local`."),
       ("TMPDIR", "The nodes' working directories lie in this folder, by default `/tmp`."),
@@ -253,6 +261,10 @@ struct VariableGroup {
           + "you edit one during a campaign."
       ),
       ("ORRERY_IMAGE_<HASH>", "The digest of a resolved image, so that all workers use the same."),
+      (
+        "ORRERY_SECRET_<NAME>",
+        "A secret in the command of `orrery test`, which it hands to its workers."
+      ),
       ("ORRERY_USER_<NAME>", "Your own value of a variable that Orrery overrides for its workers."),
       (
         "ORRERY_PADDING",

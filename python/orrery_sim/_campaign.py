@@ -231,7 +231,7 @@ class Campaign:
             try:
                 (self.home / "logs").symlink_to(os.path.relpath(run, self.home))
             except OSError:
-                logs = run.relative_to(self.subject.folder)
+                logs = self.subject.home / run.relative_to(self.home)
             steps += [f"report  {logs}/report.html"] if (run / "report.html").exists() else []
             steps += [f"logs    {logs}/"]
         if signature := self.output.first("finding").get("signature"):

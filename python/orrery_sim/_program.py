@@ -12,6 +12,8 @@ import tempfile
 from pathlib import Path
 from typing import Any, Callable
 
+from ._folders import STATE_VARIABLE
+
 
 class Finding(AssertionError):
     """A run has violated a property."""
@@ -84,6 +86,8 @@ def start(words: list[str], folder: Path, **streams: Any) -> subprocess.Popen[by
     # A workspace has the user's variables, but these are about the outer pytest.
     variables = {name: value for name, value in os.environ.items()
                  if not name.startswith(("PYTEST_ADDOPTS", "PYTEST_CURRENT_TEST", "PYTEST_XDIST_", "COV_CORE_"))}
+    # `folder` is a test's own part of the state.
+    variables.pop(STATE_VARIABLE, None)
     return subprocess.Popen([program(), words[0], "--allow-scenario", "--color=never", *words[1:]], cwd=folder,
                             env={**variables, "PATH": path}, **streams)
 

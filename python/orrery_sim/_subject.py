@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ._folders import make_home
+from ._folders import make_home, state_folder
 from ._options import Options
 from ._program import NoVerdict
 from ._seeds import FailingSeeds
@@ -38,8 +38,8 @@ class Subject:
         self.source, self.test = target
         self.name = re.sub("[^a-z0-9]+", "-", item.name.lower())[:30].strip("-") + f"-{zlib.crc32(node_id.encode()):x}"
         # Tests may share a scenario and a seed, so each keeps its runs in a folder of its own.
-        self.home = Path(".orrery", "pytest", self.name)
-        self.seeds = FailingSeeds(root / self.home / "seeds.json")
+        self.home = state_folder(self.folder) / "pytest" / self.name
+        self.seeds = FailingSeeds(root / state_folder(root) / "pytest" / self.name / "seeds.json")
         # Without a scenario of its own, it is an ordinary test, which expects its project and its shell.
         self.is_ordinary = scenario is None
         written = os.fspath(scenario or option.orrery_scenario or "")

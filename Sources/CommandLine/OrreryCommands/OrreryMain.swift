@@ -14,7 +14,7 @@ public import SystemKit
 /// worker processes and isolation from traps included.
 public enum OrreryMain {
   /// Ends in `-dev` in every commit but that of a release; the packages take their version from it.
-  static let version = "0.6.0-dev"
+  static let version = "0.7.0-dev"
 
   /// Does what the command line of this process asks for, and ends the process with its exit code.
   ///
@@ -53,9 +53,12 @@ public enum OrreryMain {
     Program.takeName(from: CommandLine.arguments.first ?? "")
     let product = Product(
       families: families, folder: scenarios, models: models, ownBenchmarks: benchmarks)
+    let began: Date = Date()
     let code = run(Array(CommandLine.arguments.dropFirst()), of: product)
     ChildProcess.killRemaining()
     ProgramPermission.cleanUp()
+    StateUpkeep.prune(sparingSince: began)
+    StandardOutput.endIfWriteHasFailed()
     exit(code.rawValue)
   }
 
@@ -93,11 +96,21 @@ public enum OrreryMain {
         try withRuns(arguments, in: product), options: options, product: product)
       StandardOutput.allowStyles(of: context.palette)
       if arguments.command.isForPeople { try context.requirePeople(for: arguments.command.name) }
+      try protectOutputs(of: arguments)
       try BuildStamp.refuseStaleBuilds(in: context)
       return try command(context)
     } catch {
       StandardError.write(error.text)
       return error.code
+    }
+  }
+
+  /// Refuses outputs that would destroy a file, and keeps a reader of stdout that leaves early from costing a report.
+  private static func protectOutputs(of arguments: ParsedArguments) throws(CommandFailure) {
+    for (path, kind) in arguments.outputs {
+      try kind.requireReplaceable(path)
+      // Results are written as they come.
+      if kind != .results, !OutputFile.isStream(path) { StandardOutput.postponeFailure() }
     }
   }
 

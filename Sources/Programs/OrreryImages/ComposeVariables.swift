@@ -54,7 +54,12 @@ package struct ComposeVariables: Hashable, Sendable {
     guard MachinePath.isFile(path), let data = FileManager.default.contents(atPath: path) else {
       return nil
     }
-    var rest: Substring = TextEncoding.text(of: Array(data))[...]
+    return read(text: TextEncoding.text(of: Array(data)))
+  }
+
+  /// Adds the variables in the text of a `.env` file and returns them.
+  mutating func read(text: String) -> [(name: String, text: String)] {
+    var rest: Substring = text[...]
     var pairs: [(name: String, text: String)] = []
     while !rest.isEmpty {
       rest = rest.drop(while: \.isWhitespace).trimmingPrefix("export ")

@@ -5,11 +5,11 @@ import OrreryPlatform
 package enum SecretValues {
   private static let shortest: Int = 4
   /// From so many bytes on, a value needs no telling name.
-  private static let long: Int = 12
-  private static let mostBytes: Int = 64 << 10
+  static let long: Int = 12
+  static let mostBytes: Int = 64 << 10
   private static let marks: [String] = UserEnvironment.secretMarks.filter { $0 != "__" } + ["PW"]
   /// A name that ends in one of these words, such as `TOKEN_TTL`, is that of a setting about a secret.
-  private static let settingWords: [Substring] = [
+  static let settingWords: [Substring] = [
     "MAX", "MIN", "TTL", "TIMEOUT", "EXPIRE", "EXPIRES", "EXPIRY", "SECONDS", "MINUTES", "LIMIT",
     "COUNT", "SIZE", "LENGTH", "PORT", "MODE", "TYPE", "METHOD", "ALGORITHM", "ENABLED",
   ]
@@ -22,7 +22,12 @@ package enum SecretValues {
       found.append(value)
       found += value.split(whereSeparator: \.isNewline).filter { $0.count >= long }.map(String.init)
     }
-    return found.filter { $0.utf8.count >= shortest && !["true", "false"].contains($0) }
+    return found.filter(canBeSecret)
+  }
+
+  /// Whether a value is worth masking; a shorter one would match by chance.
+  static func canBeSecret(_ value: String) -> Bool {
+    value.utf8.count >= shortest && !["true", "false"].contains(value)
   }
 
   /// The long runs of letters and digits in a value that is no path, as in an API key or a webhook's URL.
@@ -56,7 +61,7 @@ package enum SecretValues {
     }
   }
 
-  private static func of(text: String) -> [String] {
+  static func of(text: String) -> [String] {
     let lines: [String] = text.split(whereSeparator: \.isNewline).map { trimmed($0, of: " \t") }
     var found: [String] = []
     for line in lines {
@@ -73,6 +78,18 @@ package enum SecretValues {
 
   /// The password or token of each URL or data source name, and the values of parameters such as `password=`.
   private static func passwords(inConnectionString text: String) -> [String] {
+    let parameters: [Substring] = text.split(whereSeparator: "?&; ".contains).compactMap {
+      parameter in
+      guard let sign = parameter.firstIndex(of: "="), isMarked(String(parameter[..<sign])) else {
+        return nil
+      }
+      return parameter[sign...].dropFirst()
+    }
+    return passwords(inURLs: text) + parameters.flatMap(spellings)
+  }
+
+  /// The password or token of each URL or data source name.
+  static func passwords(inURLs text: String) -> [String] {
     var found: [Substring] = []
     for url in text.split(separator: "://", omittingEmptySubsequences: false).dropFirst() {
       guard let end = url.lastIndex(of: "@") else { continue }
@@ -81,12 +98,6 @@ package enum SecretValues {
       } else if url[..<end].count >= long, !url[..<end].contains("/") {
         found.append(url[..<end])
       }
-    }
-    for parameter in text.split(whereSeparator: "?&; ".contains) {
-      guard let sign = parameter.firstIndex(of: "="), isMarked(String(parameter[..<sign])) else {
-        continue
-      }
-      found.append(parameter[sign...].dropFirst())
     }
     // A value may list several connection strings, or have one among other options.
     let candidates: [Substring] = [text[...]] + text.split(whereSeparator: " ,\"'".contains)
@@ -122,7 +133,7 @@ package enum SecretValues {
     return [String(written), String(decoding: bytes, as: UTF8.self)]
   }
 
-  private static func trimmed(_ text: Substring, of characters: String) -> String {
+  static func trimmed(_ text: Substring, of characters: String) -> String {
     var rest: Substring = text.drop { characters.contains($0) }
     while let last = rest.last, characters.contains(last) { rest.removeLast() }
     return String(rest)

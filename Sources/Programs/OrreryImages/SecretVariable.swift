@@ -6,12 +6,19 @@ package struct SecretVariable: Hashable, Sendable {
   package let value: String
   /// Where the value comes from, in words; nil if it is that of the shell's variable with this name.
   package let origin: String?
+  /// Whether only the user's command has the value, so that Orrery must pass it on to the processes of the runs.
+  package private(set) var isOfCommand: Bool = false
 
-  /// Returns those of the shell's variables, and then those of the files such as `.env` in a folder.
+  /// The variable by which the secret with a name is passed on; no node inherits it.
+  package static func carrier(of name: String) -> String { "ORRERY_SECRET_" + name }
+
+  /// Returns those of the shell's variables, of the files such as `.env` in a folder, and of a command, in that order.
   ///
   /// A secret that is only part of a value, such as the password in a URL, also gets a name of its own:
   /// `DATABASE_URL_SECRET`. A name that is taken gets a number, so the same inputs give the same names.
-  package static func all(inheriting names: [String], in folder: String) -> [SecretVariable] {
+  package static func all(inheriting names: [String], in folder: String, command: [String] = [])
+    -> [SecretVariable]
+  {
     var found: [SecretVariable] = []
     var taken: Set<String> = Set(names)
     func add(_ value: String, like name: String, from origin: String) {
@@ -37,6 +44,12 @@ package struct SecretVariable: Hashable, Sendable {
     }
     for name in names { add(variable: name, UserEnvironment.value(of: name) ?? "", of: nil) }
     for (file, name, value) in variables(ofFilesIn: folder) { add(variable: name, value, of: file) }
+    for secret in NamedSecret.all(inCommand: command)
+    where !found.contains(where: { $0.value == secret.value }) {
+      let name: String = String(secret.name.drop { !$0.isLetter })
+      add(secret.value, like: name.uppercased(), from: "\(name) of your command")
+      found[found.count - 1].isOfCommand = true
+    }
     return found
   }
 

@@ -8,9 +8,7 @@ import Synchronization
 /// later.
 package final class WorkingDirectories {
   private static let prefix: String = "orrery-nodes-"
-  private static var parent: String {
-    getenv("TMPDIR").map { String(cString: $0) }.flatMap { $0.hasPrefix("/") ? $0 : nil } ?? "/tmp"
-  }
+  private static var parent: String { UserEnvironment.temporaryFolder }
   private static let isSwept: Bool = {
     removeAbandoned()
     return true

@@ -1,6 +1,8 @@
 import Foundation
 import Testing
 
+@testable import OrreryCommands
+
 /// No command overwrites its inputs, mixes campaigns, or computes with a damaged results file.
 @Suite struct FileSafetyTests {
   private static let defect = "raft/defects/raft-ack-before-fsync"
@@ -31,6 +33,52 @@ import Testing
     let result = try workbench.orrery(line)
     #expect(result.code == 64 && result.errors.contains("will not write"))
     #expect(try workbench.read("s.json5") == text)
+  }
+
+  @Test(arguments: [
+    "fuzz raft/steady --runs 1 --junit", "fuzz raft/steady --runs 1 --sarif",
+    "fuzz raft/steady --runs 1 --output", "fuzz raft/steady --runs 1 --results",
+    "report s.json5@3 -o", "explain s.json5@3 --svg", "maelstrom test -w echo --bin node -o",
+  ])
+  func `an output replaces only an empty file, or one of its own kind`(command: String) throws {
+    for text in [
+      try workbench.read("s.json5"), "<?xml version=\"1.0\"?>\n<project/>\n", "{}\n", "notes",
+    ] {
+      try workbench.write(text, to: "mine")
+      let result = try workbench.orrery("\(command) mine")
+      #expect(result.code == 64 && result.errors.contains("will not write mine"))
+      #expect(try workbench.read("mine") == text)
+    }
+    try workbench.write("", to: "mine")
+    for _ in 1...2 { #expect(try workbench.orrery("\(command) mine").code <= 2) }
+    #expect(try !workbench.read("mine").isEmpty)
+  }
+
+  @Test func `a study and a folder of results replace no file of another kind`() throws {
+    for name in ["mine", "parts/part-1.jsonl", "report.html"] {
+      try workbench.write("notes", to: name)
+    }
+    for script in ["save mine", "export mine"] {
+      try workbench.write(script, to: "c.txt")
+      #expect(
+        try workbench.orrery("study s.json5@3 --script c.txt").errors.contains("will not write"))
+    }
+    #expect(try workbench.orrery("fuzz raft/steady --runs 1 --results parts/").code == 64)
+    #expect(try workbench.orrery("report s.json5@3").code == 64)
+    for name in ["mine", "parts/part-1.jsonl", "report.html"] {
+      #expect(try workbench.read(name) == "notes")
+    }
+  }
+
+  @Test func `every option that names a file is an input, or declares what it writes`() {
+    let undeclared = CommandTable.orrery.visibleCommands.flatMap(\.options).filter {
+      $0.placeholder == "FILE" && $0.outputKind == nil
+    }
+    // `maelstrom --output` compares the file with the scenario that it has made.
+    #expect(
+      undeclared.map(\.name).sorted() == [
+        "baseline", "baseline", "baseline", "bin", "output", "script",
+      ])
   }
 
   @Test func `a report replaces no results, and a study neither its scenario nor its script`()

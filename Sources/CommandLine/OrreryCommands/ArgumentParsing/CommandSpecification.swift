@@ -86,6 +86,9 @@ struct OptionSpecification: Sendable {
 
   let help: String
 
+  /// What the command writes to the file that the value names; nil unless that is an output.
+  private(set) var outputKind: OutputKind?
+
   /// The name that an earlier release gave this option, which the parser accepts and no help shows.
   private(set) var formerName: String?
 
@@ -118,6 +121,15 @@ struct OptionSpecification: Sendable {
   ) -> OptionSpecification {
     OptionSpecification(
       name.text, letter: letter, kind: kind, placeholder: placeholder, help: help)
+  }
+
+  /// An option that names a file to write.
+  static func output(
+    _ name: OptionName<String>, letter: Character? = nil, _ kind: OutputKind, help: String
+  ) -> OptionSpecification {
+    var option: OptionSpecification = value(name, letter: letter, "FILE", .text, help: help)
+    option.outputKind = kind
+    return option
   }
 
   /// Returns this option with a second long name, which an earlier release used.

@@ -38,7 +38,7 @@ extension CommandSpecification {
           "Give more runs to the scenarios that reach marks (named points in the code) which the others "
           + "seldom reach."),
       .flag(.coverage, help: "Report which functions of real servers the runs reach."),
-      .value(.lcov, "FILE", .text, help: "Write that coverage as an LCOV tracefile too."),
+      .output(.lcov, .coverage, help: "Write that coverage as an LCOV tracefile too."),
       .flag(.earlyStop, help: "End each run soon after its history becomes invalid."),
       .value(
         .runTimeout, "DURATION", .duration,
@@ -47,8 +47,8 @@ extension CommandSpecification {
       .value(
         .runMemory, "SIZE", .size,
         help: "Abort and report a run that needs more memory (default: 4GiB)."),
-      .value(
-        .results, "FILE", .text,
+      .output(
+        .results, .results,
         help:
           "Append findings to this file as they occur. A path that ends in / is a directory, with one "
           + "file per shard."),
@@ -61,8 +61,8 @@ extension CommandSpecification {
       .value(
         .failOn, "WHAT", .choice(FindingsPolicy.allCases.map(\.rawValue)),
         help: "Which findings cause exit code 1 (default: any)."),
-      .value(.junit, "FILE", .text, help: "Also write a JUnit XML report."),
-      .value(.sarif, "FILE", .text, help: "Also write a SARIF report for code scanning."),
+      .output(.junit, .junit, help: "Also write a JUnit XML report."),
+      .output(.sarif, .sarif, help: "Also write a SARIF report for code scanning."),
       .page(help: "Also write an HTML report."),
       .value(
         .verifyEvery, "N", .integer(0...1_000_000),
@@ -97,8 +97,8 @@ extension CommandSpecification {
       .value(
         .failOn, "WHAT", .choice(FindingsPolicy.allCases.map(\.rawValue)),
         help: "Which findings cause exit code 1 (default: any)."),
-      .value(.junit, "FILE", .text, help: "Also write a JUnit XML report."),
-      .value(.sarif, "FILE", .text, help: "Also write a SARIF report for code scanning."),
+      .output(.junit, .junit, help: "Also write a JUnit XML report."),
+      .output(.sarif, .sarif, help: "Also write a SARIF report for code scanning."),
       .page(help: "Also write an HTML report."),
       .everyProperty, .everyRow,
     ],

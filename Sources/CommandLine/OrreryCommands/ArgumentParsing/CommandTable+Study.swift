@@ -20,7 +20,7 @@ extension CommandSpecification {
         .consistency, "LEVEL", .several(IsolationChoice.values),
         help: "The isolation level to check a history for."),
       .flag(.noDiagram, help: "Omit the space-time diagram."),
-      .value(.svg, "FILE", .text, help: "Also write the diagram as SVG."),
+      .output(.svg, .picture, help: "Also write the diagram as SVG."),
       .value(.width, "N", .integer(40...400), help: "Format the story for N columns."),
       .flag(
         .inProcess,

@@ -78,7 +78,9 @@ extension CommandSpecification {
         .nativeCheck,
         help:
           "If some tests fail in every run, run the command once outside the simulation. Tests that "
-          + "pass there are reported as undecided."),
+          + "pass there are reported as undecided. That run can change your real files and servers, "
+          + "so it excludes --with."
+      ),
     ] + optionsOfFuzz,
     example: "\(Program.name) test --runs 20 -- pytest tests/")
 

@@ -86,7 +86,7 @@ extension CommandSpecification {
       .value(.calls, "NODE", .text, help: "Print the system calls of an external program."),
       .flag(.keep, help: "Keep the logs and files of real servers, even if the run passes."),
       .flag(.follow, help: "Print the logs of real servers while they run."),
-      .value(.pcap, "FILE", .text, help: "Write the traffic of real servers, for Wireshark."),
+      .output(.pcap, .capture, help: "Write the traffic of real servers, for Wireshark."),
     ] + storyOptions,
     example: "\(Program.name) replay raft/swarm@0x2a")
 
@@ -122,7 +122,7 @@ extension CommandSpecification {
         .futures, "N", .integer(5...1_000),
         help:
           "Random continuations to try from each event (default: 20, or 8 for external programs)."),
-      .value(.svg, "FILE", .text, help: "Also plot the violation's probability over time."),
+      .output(.svg, .picture, help: "Also plot the violation's probability over time."),
       .value(
         .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
     ],
@@ -154,8 +154,8 @@ extension CommandSpecification {
     ],
     options: [
       .replay, .seedOfRun,
-      .value(
-        .output, letter: "o", "FILE", .text,
+      .output(
+        .output, letter: "o", .page,
         help: "The output file; - for stdout (default: report.html)."),
       .value(.model, "NAME", .text, help: "The model to check a history against."),
       .value(.checker, "NAME", .text, help: "The property to check a history for."),

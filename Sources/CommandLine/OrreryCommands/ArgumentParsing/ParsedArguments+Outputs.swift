@@ -34,6 +34,6 @@ extension OptionSpecification {
 
   /// Returns `--output FILE` for a verb that writes an HTML page on request.
   static func page(help: String) -> OptionSpecification {
-    value(.output, letter: "o", "FILE", .text, help: help).formerly(formerPageName)
+    output(.output, letter: "o", .page, help: help).formerly(formerPageName)
   }
 }

@@ -58,6 +58,11 @@ enum OutputFile {
     }
   }
 
+  /// Whether a path stands for a descriptor of this process, as `-` and `/dev/stdout` do.
+  static func isStream(_ path: String) -> Bool {
+    if case .descriptor? = try? destination(of: path) { true } else { path == "-" }
+  }
+
   /// Whether the shell has redirected stdout or stderr to a file.
   static func isStandardStream(_ file: stat) -> Bool {
     [STDOUT_FILENO, STDERR_FILENO].contains { number in
@@ -119,8 +124,8 @@ enum OutputFile {
 
   /// The folder comes first: only then does a path such as `/new/../input` show where it leads.
   private static func prepareFolder(of path: String, as role: String) throws(CommandFailure) {
+    StateUpkeep.prepare(toWrite: path)
     try withFolder(of: path) { _ in }
-    StateFolder.hideFromGit(ifItHolds: path)
     // A URL drops `..` from a relative path without following links, and that is where it writes.
     try FileClaims.claim(path, at: URL(fileURLWithPath: path).path, as: role)
   }

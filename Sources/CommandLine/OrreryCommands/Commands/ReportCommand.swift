@@ -10,6 +10,7 @@ struct ReportCommand {
 
   func run() throws(CommandFailure) -> ExitCode {
     let path = context.arguments[.output] ?? "report.html"
+    try OutputKind.page.requireReplaceable(path)
     if let history = context.historyFile {
       let code = try CheckCommand.judge(history, for: context, options: ["--page", path])
       return code == .violation ? .clean : code

@@ -20,7 +20,7 @@ struct TestServices {
       let file: ScenarioFile = try context.product.scenarioToInspect(path)
       return (file.path, file.experiment.programs?.folder)
     }
-    scenario = services.scenario
+    scenario = services.scenarioWithoutSecrets
     omissions = services.unstartedServices.map {
       "the service \($0) was not started, so no fault has tested it; build its image, or name the services to "
         + "test, as in --with compose.yaml:db,cache"

@@ -44,7 +44,7 @@ extension StudySession {
     guard again.digest == outcome.digest else {
       throw StudyComplaint("the saved run diverges from this one: a bug in \(Program.name)")
     }
-    try write(text, to: path, as: "a saved run")
+    try write(text, to: path, as: "a saved run", kind: .capsule)
     let events = TextLayout.counted(again.events, noun: "event")
     let reference = again.finding == nil ? "\(path)@\(SeedText.format(seed))" : path
     return [
@@ -57,12 +57,16 @@ extension StudySession {
     let path = try words.required("the name of a file")
     let run = RunReference(scenario: file.reference, seed: seed)
     let lines = ["# " + CommandText.line(["study", "\(run)", "--script", path])] + state.commands
-    try write(lines.map { $0 + "\n" }.joined(), to: path, as: "an exported script")
+    try write(lines.map { $0 + "\n" }.joined(), to: path, as: "an exported script", kind: .script)
     return ["wrote \(path): \(TextLayout.counted(state.commands.count, noun: "command"))"]
   }
 
-  private func write(_ text: String, to path: String, as role: String) throws(StudyComplaint) {
+  private func write(_ text: String, to path: String, as role: String, kind: OutputKind)
+    throws(StudyComplaint)
+  {
     do throws(CommandFailure) {
+      // A run without a finding is saved as a scenario, which only the session that wrote it may replace.
+      if !FileClaims.isClaimed(path, as: role) { try kind.requireReplaceable(path, by: text) }
       try OutputFile.write(text, to: path, as: role)
     } catch {
       throw StudyComplaint(error.text.split(separator: "\n").joined(separator: " "))

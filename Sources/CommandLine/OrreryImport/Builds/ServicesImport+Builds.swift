@@ -6,8 +6,8 @@ import Text
 
 /// Starts the project's own services, those with `build`, for `orrery test --with`.
 extension ServicesImport {
-  /// Where the programs that Orrery compiles for such services are kept, relative to the current folder.
-  private static let programFolder: String = ".orrery/test/services"
+  /// Where the programs that Orrery compiles for such services are kept.
+  private static var programFolder: String { StateFolder.path(of: "\(StateFolder.tests)/services") }
 
   /// Adds a service that runs from the working folder; returns the obstacle if it cannot.
   mutating func add(

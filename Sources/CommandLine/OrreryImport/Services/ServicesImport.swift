@@ -3,7 +3,7 @@ import OrreryPlatform
 import OrreryServers
 import Scenarios
 package import Terminal
-package import Text
+import Text
 
 /// Converts the argument of `orrery test --with`, such as `postgres,redis` or a Compose file, into the servers to
 /// simulate for the user's tests.
@@ -40,6 +40,8 @@ package struct ServicesImport {
   var options: JSON5Value = .object(of: [])
   /// The services with `build:` that cannot run on this machine.
   package internal(set) var unstartedServices: [String] = []
+  /// The Compose file or workflow that the servers come from.
+  private(set) var sourceFile: String?
   private var roles: JSON5Value = .object(of: [])
   private var programs: JSON5Value = .object(of: [])
   private var environment: JSON5Value = .object(of: [])
@@ -72,6 +74,7 @@ package struct ServicesImport {
       try add(scenario: load(path), written: json)
       return
     }
+    sourceFile = path
     let root: YAMLNode? = try CommandFailure.rendering { () throws(ScenarioError) in
       try YAMLParser.documents(in: source).first
     }
@@ -90,7 +93,7 @@ package struct ServicesImport {
 
   /// The result of the import, as part of the JSON of an Orrery scenario file: the servers, the network to them, and
   /// the tests' environment variables.
-  package var scenario: JSON5Value {
+  var scenario: JSON5Value {
     .object(of: [
       (
         "system",

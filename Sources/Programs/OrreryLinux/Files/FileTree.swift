@@ -93,8 +93,10 @@ extension FileTree {
   }
 
   /// Copies one entry, given its status; a directory stays empty, and a filter must keep the length of its bytes.
+  ///
+  /// The bytes of a file before `start` are left out.
   package static func copy(
-    _ source: String, to target: String, as status: stat,
+    _ source: String, to target: String, as status: stat, from start: Int = 0,
     through filter: ([UInt8]) -> [UInt8] = { $0 }
   ) -> Bool {
     var plain: stat = status
@@ -109,8 +111,10 @@ extension FileTree {
       let output = Descriptor.open(target, flags: O_WRONLY | O_CREAT | O_TRUNC, mode: plain.st_mode)
     else { return false }
     return fchmod(output.number, plain.st_mode) == 0
-      && ftruncate(output.number, status.st_size) == 0
-      && input.extents(in: 0..<status.st_size).allSatisfy { output.put(filter($1), at: $0) }
+      && ftruncate(output.number, status.st_size - start) == 0
+      && input.extents(in: start..<status.st_size).allSatisfy {
+        output.put(filter($1), at: $0 - start)
+      }
   }
 
   /// The lines of a text file that are not empty, as far as its first MiB goes.

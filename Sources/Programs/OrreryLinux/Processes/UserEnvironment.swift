@@ -48,6 +48,10 @@ package enum UserEnvironment {
     return homes.compactMap(\.self).first { $0.hasPrefix("/") }.map { $0 + "/orrery" }
   }
 
+  package static var temporaryFolder: String {
+    value(of: "TMPDIR").flatMap { $0.hasPrefix("/") ? $0 : nil } ?? "/tmp"
+  }
+
   package static func isOfRuntime(_ entry: String) -> Bool {
     runtimeNames.contains(entry.variableName) || runtimePrefixes.contains(where: entry.hasPrefix)
   }

@@ -19,7 +19,7 @@ struct JUnitConsole: Runner {
   static func namingEveryTest(in command: [String]) -> [String] {
     let isWanted: Bool =
       startsPlatform(command) && !command.contains { $0.hasPrefix("--reports-dir") }
-    return command + (isWanted ? ["--reports-dir=.orrery/test/junit"] : [])
+    return command + (isWanted ? ["--reports-dir=.orrery/junit"] : [])
   }
 
   private static func startsPlatform(_ command: [String]) -> Bool {

@@ -52,6 +52,8 @@ final class Cluster {
   private(set) lazy var invariants: InvariantWatch = InvariantWatch(in: self)
 
   init(_ options: ServerOptions, seed: UInt64, bootSeed: UInt64, in context: RunContext) {
+    var options: ServerOptions = options
+    options.beginLearningSecrets()
     self.context = context
     self.options = options
     self.seed = seed

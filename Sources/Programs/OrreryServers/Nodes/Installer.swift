@@ -1,4 +1,5 @@
 import Determinism
+import OrreryCapture
 import ProtocolKit
 import Supervisor
 
@@ -26,6 +27,7 @@ struct Installer {
       for line in lines { cluster.log.recording?.add(line, of: node.id.denseIndex, at: nil) }
       cluster.offerStatus(at: now) { $0.text(ofSetupOf: node) }
     }
+    plan.secrets.learn(prepared.learnedSecrets)
     cluster.log.add(output: prepared.checksum, of: node, at: 0, isOfSetup: true)
     verdicts.note(refused: prepared.refusedCalls, to: node, at: 0)
     // That the setup has got on says nothing about the server.

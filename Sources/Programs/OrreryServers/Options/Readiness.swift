@@ -9,7 +9,7 @@ struct Readiness: Hashable, Sendable {
   private(set) var port: UInt16?
   var line: String?
   /// A health check, which must exit with 0.
-  private(set) var command: [String]?
+  var command: [String]?
   private(set) var interval: Nanoseconds = .seconds(2)
   private(set) var timeout: Nanoseconds = .seconds(30)
   /// Whether the program is a job, such as a migration, which is ready when it has exited with 0.

@@ -27,8 +27,9 @@ extension ServerOptions {
   }
 
   /// Reads the files of `variables` and of each `env_file`; errors stand at `place`, and quote nothing of them.
-  mutating func readVariables(at place: StrictValue) throws(ScenarioError) {
-    var secrets: [String] = []
+  mutating func readVariables(at place: StrictValue, knowing known: [String]) throws(ScenarioError)
+  {
+    var secrets: [String] = known
     for index in programs.indices {
       let program: ServerProgram = programs[index]
       var variables = ComposeVariables(
@@ -58,6 +59,9 @@ extension ServerOptions {
     plan.secrets = try Secrets(secrets + otherSecrets(at: place))
   }
 
+  /// Makes these the options of one run, all of whose parts mask the secrets that any of its nodes learns.
+  mutating func beginLearningSecrets() { plan.secrets = plan.secrets.learning() }
+
   /// Returns what those in `/run/secrets` hold.
   private mutating func expandInlineFiles(ofRole role: Int) -> [String] {
     guard let variables = programs[role].variables else { return [] }
@@ -74,6 +78,7 @@ extension ServerOptions {
   private func otherSecrets(at place: StrictValue) throws(ScenarioError) -> [String] {
     let folders: [String] = [plan.folder] + programs.compactMap(\.layout.workspace)
     var found: [String] = folders.flatMap(SecretVariable.secrets(ofFilesIn:))
+    found += programs.flatMap { $0.writtenSecrets + $0.substitution.secretsOfCommand }
     found += ComposeVariables(inheriting: programs.flatMap { $0.inherited ?? [] }).namedSecrets
     for program in programs where program.layout.workspace != nil {
       found += ComposeVariables(inheriting: program.inherited ?? []).tokens
@@ -93,6 +98,16 @@ extension ServerOptions {
 }
 
 extension ServerProgram {
+  /// The secrets that the scenario itself has, as one that comes from a Compose file does.
+  ///
+  /// A short word such as `postgres` is a throwaway password there, and masking it would only garble the logs.
+  fileprivate var writtenSecrets: [String] {
+    let found: [NamedSecret] =
+      environment.flatMap { NamedSecret.all(in: $0.text, named: $0.name) }
+      + (isLikeContainer ? commands.flatMap(NamedSecret.all(inCommand:)) : [])
+    return found.map(\.value).filter { !Secrets.isWord($0) }
+  }
+
   /// The texts that may refer to variables.
   fileprivate var texts: [String] {
     commands.joined() + environment.map(\.text) + layout.placements.compactMap(\.content)

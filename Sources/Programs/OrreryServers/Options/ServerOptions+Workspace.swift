@@ -44,6 +44,14 @@ extension ServerOptions {
     program.environment.insert(ServerProgram.Pair(name: "PWD", text: path), at: 0)
     program.environment.insert(ServerProgram.Pair(name: "ORRERY_WORKSPACE", text: path), at: 0)
     programs[role] = program
-    for node in cluster.roles[role].nodes { plan.layouts[node.denseIndex].workspace = path }
+    // The clients' command may name files there, such as built tests.
+    let state: StateFolder = StateFolder(of: path)
+    let isElsewhere: Bool =
+      program.serverWorkspace == nil && !state.isUsual
+      && MachinePath.isFolder("\(state.real)/\(StateFolder.tests)")
+    for node in cluster.roles[role].nodes {
+      plan.layouts[node.denseIndex].workspace = path
+      plan.layouts[node.denseIndex].stateFolder = isElsewhere ? state.real : nil
+    }
   }
 }

@@ -49,6 +49,8 @@ struct ServerOptions: Sendable {
   @Boxed private(set) var control: ControlOptions
   /// The files in `variables`; nil without that key.
   private(set) var variableFiles: [String]?
+  /// The file with the secrets to which the programs refer.
+  private(set) var secretSource: String?
   /// What the seeds may vary about the machines; nil if they vary nothing.
   @Boxed private(set) var variations: VariationOptions?
   /// What the seed of one run has drawn of that.
@@ -88,6 +90,7 @@ struct ServerOptions: Sendable {
     self = read
     planNodes()
     findFolder(named: folder, beside: scenario.fileName)
+    let revealed: [String] = try revealSecrets(at: options)
     if let value = scenario.clients.values(of: "workspace").first { try addWorkspace(value) }
     // A variable or a field of a request may have that name too.
     if scenario.clients.value[["substitute"]] != nil {
@@ -98,7 +101,7 @@ struct ServerOptions: Sendable {
     addNamesAndPorts()
     try addMocks(at: options)
     try planSharing(at: options)
-    try readVariables(at: options)
+    try readVariables(at: options, knowing: revealed)
     survey = SuiteSurvey(of: scenario, under: self)
   }
 
@@ -149,6 +152,7 @@ struct ServerOptions: Sendable {
       return programs
     }
     variableFiles = try section.optional("variables")?.words()
+    secretSource = try section.optional("secrets_from")?.text()
     hostnames = try section.optional("hostnames")?.hostnames(in: cluster) ?? []
     plan.hostnames = hostnames.map(\.planned)
     date = try section.optional("date", otherwise: date.time.day)?.startDate() ?? date
@@ -270,6 +274,7 @@ struct ServerOptions: Sendable {
         program.image.map { [String($0.reference.prefix { $0 != ":" })] } ?? []
       let paths: [String] =
         program.sources + program.environmentFiles + archive + (variableFiles ?? [])
+        + [secretSource].compactMap(\.self)
       return program.commands.joined() + paths.map { "./" + $0 }
     }
     let plans: [HostPlan] = (named + [home, ""]).map { candidate in

@@ -1,3 +1,4 @@
+import OrreryCapture
 import OrreryImages
 import OrreryLinux
 import Supervisor
@@ -8,6 +9,11 @@ import Text
 /// It keeps secrets out of a scenario. Before `{NAME}` with such a name, `$$` stands for one dollar sign.
 struct Substitution: Hashable, Sendable {
   var variables: [ServerProgram.Pair] = []
+
+  /// The values that `orrery test` has taken from its command, and that no variable of the user's has.
+  var secretsOfCommand: [String] {
+    variables.compactMap { UserEnvironment.value(of: SecretVariable.carrier(of: $0.name)) }
+  }
 
   /// Replaces the references in a text, and those to a node's variables around them; a value is inserted as it is.
   func apply(to text: String, with given: [ServerProgram.Pair]) -> String {
@@ -31,6 +37,34 @@ struct Substitution: Hashable, Sendable {
 }
 
 extension ServerOptions {
+  /// Puts the secrets of the file that `secrets_from` names in place of the references to them, and returns them.
+  mutating func revealSecrets(at place: StrictValue) throws(ScenarioError) -> [String] {
+    guard let path = secretSource else { return [] }
+    guard
+      let secrets = FileSecrets(
+        at: path.hasPrefix("/") ? path : "\(plan.folder)/\(path)", where: { !Secrets.isWord($0) })
+    else {
+      throw place.failure(
+        "cannot read the secrets in \(path)", hint: "it is sought in \(plan.folder)")
+    }
+    let reveal = { (text: String) throws(ScenarioError) -> String in
+      if let whole = secrets.revealing(text) { return whole }
+      throw place.failure(
+        "\(path) no longer has a secret that this scenario refers to", hint: "run orrery test again"
+      )
+    }
+    for (index, var program) in programs.enumerated() {
+      program.command = try program.command.map(reveal)
+      program.setup = try program.setup?.map(reveal)
+      program.readiness.command = try program.readiness.command?.map(reveal)
+      program.environment = try program.environment.map { (pair) throws(ScenarioError) in
+        ServerProgram.Pair(name: pair.name, text: try reveal(pair.text))
+      }
+      programs[index] = program
+    }
+    return secrets.values
+  }
+
   /// Looks up the values in the user's shell, and else in files such as `.env` of the workspace, which must be known.
   mutating func addSubstitution(of names: [StrictValue]) throws(ScenarioError) {
     guard let first = names.first else { return }
@@ -41,7 +75,10 @@ extension ServerOptions {
       inheriting: ServerEnvironment.portableNames, in: workspace)
     let variables: [ServerProgram.Pair] = try names.map { (value) throws(ScenarioError) in
       let name: String = try value.inheritedName()
-      let text: String? = UserEnvironment.value(of: name) ?? known.first { $0.name == name }?.value
+      let text: String? =
+        UserEnvironment.value(of: SecretVariable.carrier(of: name)) ?? UserEnvironment.value(
+          of: name)
+        ?? known.first { $0.name == name }?.value
       guard let text else {
         throw value.failure("the variable \(name) is required", hint: "export it in your shell")
       }

@@ -11,6 +11,7 @@ extension Cluster {
   func watchStep(of node: HostedNode, at now: Int64, wallClock: Int64) -> HostStep {
     node.leaks.sampleIfDue(at: now, in: self)
     var step: HostStep = node.host.run(at: now, wallClock: wallClock)
+    options.plan.secrets.learn(step.learnedSecrets)
     node.shortages.follow(step.setbacks, at: now, in: self)
     node.storms.follow(step.setbacks, at: now)
     node.leaks.disruptions = step.setbacks.disruptions

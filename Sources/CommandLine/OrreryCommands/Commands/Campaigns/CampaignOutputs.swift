@@ -30,8 +30,27 @@ struct CampaignOutputs {
     for case (let option, let path?) in reports { try OutputFile.prepare(path, as: option.role) }
   }
 
-  /// Writes the reports that were asked for, and those that GitHub Actions shows if the campaign runs there.
-  func write(_ review: CampaignReview, of header: CampaignHeader) throws(CommandFailure) {
+  /// Writes the reports that were asked for around `printing`, which prints the summary and the stories.
+  ///
+  /// The reports for machines come first, so that nothing that goes wrong in printing can cost them. The page may need
+  /// slow reruns, so it does not hold up the summary. A report that cannot be written does not cost the summary either.
+  func write(
+    _ review: CampaignReview, of header: CampaignHeader, printing: () throws(CommandFailure) -> Void
+  ) throws(CommandFailure) {
+    let reports: Result<Void, CommandFailure> = Result { () throws(CommandFailure) in
+      try writeReports(review, of: header)
+    }
+    try printing()
+    try reports.get()
+    try writePage(review, of: header)
+    guard isOnGitHub else { return }
+    let report = GitHubReport(review, replay: header.replay, file: header.file)
+    for annotation in report.annotations { StandardError.writeVerbatim(annotation + "\n") }
+  }
+
+  private func writeReports(_ review: CampaignReview, of header: CampaignHeader)
+    throws(CommandFailure)
+  {
     var findings = try KeptFindings()
     findings.add(review.result, of: header)
     try write(.junit, to: paths.junit) { JUnitReport(review, replay: header.replay).text }
@@ -39,6 +58,11 @@ struct CampaignOutputs {
       StableJSON.line(SarifReport(review, replay: header.replay, file: header.file)) + "\n"
     }
     if let coverage = review.coverage { try write(.lcov, to: paths.lcov) { coverage.lcov } }
+    try writeJobSummary(review, of: header)
+  }
+
+  private func writePage(_ review: CampaignReview, of header: CampaignHeader) throws(CommandFailure)
+  {
     try write(.page, to: paths.page) {
       // A range of seeds is its own limit, and excludes --runs.
       let limit: String =
@@ -49,10 +73,13 @@ struct CampaignOutputs {
       let examples = PageExamples(header: header, context: context).all(of: review.result)
       return CampaignPage(review, command: command, examples: examples, replay: header.replay).html
     }
-    guard isOnGitHub else { return }
-    let report = GitHubReport(review, replay: header.replay, file: header.file)
-    for annotation in report.annotations { StandardError.writeVerbatim(annotation + "\n") }
+  }
+
+  private func writeJobSummary(_ review: CampaignReview, of header: CampaignHeader)
+    throws(CommandFailure)
+  {
     guard let summaryPath else { return }
+    let report = GitHubReport(review, replay: header.replay, file: header.file)
     // Other steps may have written there before.
     let earlier = FileManager.default.contents(atPath: summaryPath) ?? Data()
     try OutputFile.write(

@@ -13,30 +13,30 @@ struct CampaignReporter {
 
   init(_ campaign: FinishedCampaign) { self.campaign = campaign }
 
-  /// Prints the usual summary with the stories of the findings, and then writes the report files.
+  /// Writes the report files, and prints the usual summary with the stories of the findings.
   func write() throws(CommandFailure) {
     guard campaign.testReviews.isEmpty else { return writeSummaryOfEachTest() }
-    let headlines: [String: String] = campaign.hasMadeRuns ? try writeSummaryAndStories() : [:]
-    let review: CampaignReview = writeChecks()
-    FindingEnd(context).write(
-      review.result, of: campaign.header, headlines: headlines, since: campaign.baseline)
-    try writeFiles(of: review)
+    try writeFiles { () throws(CommandFailure) in
+      let headlines: [String: String] = campaign.hasMadeRuns ? try writeSummaryAndStories() : [:]
+      writeChecks()
+      FindingEnd(context).write(
+        campaign.review.result, of: campaign.header, headlines: headlines, since: campaign.baseline)
+    }
   }
 
-  /// Prints the caller's own summary in place of the usual one and of the stories, and then writes the report files.
+  /// Writes the report files, and prints the caller's own summary in place of the usual one and of the stories.
   func write(summary writeSummary: () -> Void) throws(CommandFailure) {
-    if campaign.hasMadeRuns { writeSummary() }
-    try writeFiles(of: writeChecks())
+    try writeFiles {
+      if campaign.hasMadeRuns { writeSummary() }
+      writeChecks()
+    }
   }
 
   /// Prints a summary for each test, in their order.
   ///
   /// After a sign of nondeterminism no verdict is trusted or printed.
   private func writeSummaryOfEachTest() {
-    guard campaign.mismatch == nil else {
-      _ = writeChecks()
-      return
-    }
+    guard campaign.mismatch == nil else { return writeChecks() }
     for review in campaign.testReviews {
       CampaignText(review, in: context, effort: "shared boots", replay: campaign.header.replay)
         .write()
@@ -73,18 +73,21 @@ struct CampaignReporter {
     }
   }
 
-  /// Prints the comparison with the baseline and a failed check of determinism; returns the review with that check.
-  private func writeChecks() -> CampaignReview {
-    var review: CampaignReview = campaign.review
-    if campaign.hasMadeRuns { campaign.baseline?.show(review.result, in: context) }
+  /// Prints the comparison with the baseline and a failed check of determinism.
+  private func writeChecks() {
+    if campaign.hasMadeRuns { campaign.baseline?.show(campaign.review.result, in: context) }
     if let run = campaign.mismatch {
-      review.checks.append(CampaignVerification(context: context).tell(run, files: campaign.files))
+      CampaignVerification(context: context).tell(run, files: campaign.files)
     }
-    return review
   }
 
-  private func writeFiles(of review: CampaignReview) throws(CommandFailure) {
+  private func writeFiles(printing: () throws(CommandFailure) -> Void) throws(CommandFailure) {
+    var review: CampaignReview = campaign.review
+    if let run = campaign.mismatch {
+      review.checks.append(
+        CampaignVerification(context: context).check(of: run, files: campaign.files))
+    }
     try CampaignOutputs(to: campaign.options.reports, in: context)
-      .write(review, of: campaign.header)
+      .write(review, of: campaign.header, printing: printing)
   }
 }

@@ -35,11 +35,17 @@ struct CampaignVerification {
     }
   }
 
-  /// Prints that a run has differed, and returns that failure as a check for the campaign's reports.
-  func tell(_ run: CampaignRun, files: [ScenarioFile]) -> SideCheck {
+  /// Returns the failed check, for the campaign's reports, of a run that has differed.
+  func check(of run: CampaignRun, files: [ScenarioFile]) -> SideCheck {
+    let file: ScenarioFile = files[run.scenario]
+    return SideCheck(
+      "determinism", of: file.path, failure: "a run differed in another process",
+      replay: replay(of: run, in: file))
+  }
+
+  /// Prints that a run has differed.
+  func tell(_ run: CampaignRun, files: [ScenarioFile]) {
     let file = files[run.scenario]
-    let replay: String =
-      context.runnerReplay(of: run.seed) ?? CommandText.replay(file.reference, seed: run.seed)
     if context.options.wantsJSON {
       context.print(
         StableJSON.line(
@@ -47,11 +53,13 @@ struct CampaignVerification {
     }
     StandardError.write(
       "NONDETERMINISM  \(file.scenario.name) differed when it was run again in another process\n"
-        + "  look:  \(replay)\n")
+        + "  look:  \(replay(of: run, in: file))\n")
     if file.experiment.runsPerBoot > 1 {
       StandardError.write("  its snapshot may be the cause; ORRERY_SNAPSHOTS=off rules that out\n")
     }
-    return SideCheck(
-      "determinism", of: file.path, failure: "a run differed in another process", replay: replay)
+  }
+
+  private func replay(of run: CampaignRun, in file: ScenarioFile) -> String {
+    context.runnerReplay(of: run.seed) ?? CommandText.replay(file.reference, seed: run.seed)
   }
 }

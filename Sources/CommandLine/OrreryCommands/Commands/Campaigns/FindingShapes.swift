@@ -1,6 +1,7 @@
 import Terminal
 import Determinism
 import Exploration
+import OrreryLinux
 import OrreryPlatform
 import OrreryWorkers
 import Scenarios
@@ -65,7 +66,8 @@ struct FindingShapes {
     let run = RunReference(scenario: file.reference, seed: seed)
     guard let result = try maker.capsule(of: run, in: file) else { return }
     let number = shapes.isEmpty ? "" : "-\(shapes.count + 1)"
-    let path = ".orrery/failures/\(group.example.signature)\(number)\(CapsuleFile.suffix)"
+    let path = StateFolder.path(
+      of: "failures/\(group.example.signature)\(number)\(CapsuleFile.suffix)")
     try OutputFile.write(CapsuleForm.capsule.text(of: result), to: path)
     // A capsule that is written is reported, however late; reading it took a worker no time.
     let needs = try context.limited(by: WorkLimits()).product.scenario(path).experiment.owedEvidence

@@ -1,11 +1,12 @@
 import Terminal
 import Exploration
+import OrreryLinux
 import OrreryPlatform
 import Reporting
 
 /// The runs behind the findings of campaigns, kept where those were made: `F-…` names one like `SCENARIO@SEED`.
 struct KeptFindings {
-  private static let path = ".orrery/findings.json"
+  private static var path: String { StateFolder.path(of: "findings.json") }
   private static let role = "the index of findings"
 
   /// The latest run of each signature.

@@ -37,9 +37,10 @@ struct MergeCommand {
     let policy: FindingsPolicy = context.arguments[.failOn].flatMap(FindingsPolicy.init) ?? .any
     if policy == .new { review.omissions += baseline?.gaps(in: result) ?? [] }
     (review.baseline, review.failsOnKnown) = (baseline?.signatures, policy == .any)
-    writeSummary(review, of: header, effort: TextLayout.counted(parts.count, noun: "part"))
-    baseline?.show(result, in: context)
-    try outputs.write(review, of: header)
+    try outputs.write(review, of: header) {
+      writeSummary(review, of: header, effort: TextLayout.counted(parts.count, noun: "part"))
+      baseline?.show(result, in: context)
+    }
     for omission in review.omissions { StandardError.write(omission + "\n") }
     let isTolerated: Bool = !result.groups.isEmpty && !policy.isBroken(by: result, since: baseline)
     return .worst([

@@ -40,8 +40,9 @@ final class ResultsFile {
   init(_ path: String, of header: CampaignHeader, goesOn: Bool) throws(CommandFailure) {
     self.path = path
     limits = header.limits
+    try OutputKind.results.requireReplaceable(path)
     descriptor = try Self.open(path)
-    if lseek(descriptor.number, 0, SEEK_END) > 0 { try dropTornLine() }
+    if !OutputFile.isStream(path), lseek(descriptor.number, 0, SEEK_END) > 0 { try dropTornLine() }
     if !goesOn { append(header) }
   }
 
@@ -74,14 +75,14 @@ final class ResultsFile {
     return bytes[length...].first == UInt8(ascii: "{") ? length : bytes.count
   }
 
-  /// Cuts half a record off the end, unless the file is not one of results: that loses nothing.
+  /// Whether a line is the first of a results file, or what a killed process has left of it.
+  static func isBeginning(_ line: String) -> Bool {
+    RecordedCampaign.isHeader(line) || zip(line, beginning).allSatisfy(==) && line.count > 1
+  }
+
+  /// Cuts half a record off the end.
   private func dropTornLine() throws(CommandFailure) {
-    let bytes = try Self.read(path)
-    let first = String(decoding: bytes.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
-    guard RecordedCampaign.isHeader(first) || zip(first, Self.beginning).allSatisfy(==) else {
-      return
-    }
-    ftruncate(descriptor.number, off_t(Self.wholeLength(of: bytes)))
+    ftruncate(descriptor.number, off_t(Self.wholeLength(of: try Self.read(path))))
   }
 
   private static func open(_ path: String) throws(CommandFailure) -> Descriptor {

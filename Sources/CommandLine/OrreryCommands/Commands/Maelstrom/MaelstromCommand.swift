@@ -1,20 +1,20 @@
 import Determinism
 import Exploration
 import Maelstrom
+import OrreryLinux
 import OrreryPlatform
 import Simulation
 import Terminal
 
 /// `orrery maelstrom test`: Maelstrom's flags become a scenario file, which is then run like any other.
 struct MaelstromCommand {
-  private static let folder: String = ".orrery/maelstrom"
-
   let context: CommandContext
 
   func run() throws(CommandFailure) -> ExitCode {
     let scenario = MaelstromScenario(arguments: context.arguments, command: try command())
     let text = try scenario.text()
     if let path = context.arguments[.output] {
+      try OutputKind.scenario.requireReplaceable(path, by: text)
       try context.write(text, to: path)
       return .clean
     }
@@ -22,7 +22,7 @@ struct MaelstromCommand {
     ProgramPermission.grant(command: scenario.command)
     // Another test gets another file, so that the replay commands of earlier ones stay true.
     let digest = Digest(of: Array(text.utf8)).description.prefix(8)
-    let stem = "\(Self.folder)/\(scenario.workload)-\(digest)"
+    let stem = StateFolder.path(of: "maelstrom/\(scenario.workload)-\(digest)")
     try OutputFile.write(text, to: stem + ".json5")
     let file = try context.product.scenario(stem + ".json5")
     let seed = context.arguments[.seed] ?? UInt64.random(in: 0 ... .max)

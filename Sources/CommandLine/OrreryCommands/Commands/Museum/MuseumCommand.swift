@@ -1,3 +1,4 @@
+import OrreryLinux
 import OrreryPlatform
 import Reporting
 import Terminal
@@ -65,7 +66,7 @@ struct MuseumCommand {
 
 /// Which exhibits somebody has seen to the end, kept where the museum was visited.
 struct MuseumVisits {
-  private static let path = ".orrery/museum.json"
+  private static var path: String { StateFolder.path(of: "museum.json") }
 
   /// The names of the exhibits.
   var seen: Set<String> {

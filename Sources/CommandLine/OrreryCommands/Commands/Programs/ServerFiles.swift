@@ -1,3 +1,4 @@
+import OrreryLinux
 import OrreryServerStories
 import Exploration
 import Maelstrom
@@ -12,7 +13,10 @@ import Terminal
 
 /// Keeps what a run of real servers leaves: the logs and directories of its nodes, and its traffic.
 struct ServerFiles {
-  private static let root: String = ".orrery/runs"
+  /// Which files of the nodes are kept beside their logs; `all` includes the user's files that they have changed.
+  private enum Extent { case none, usual, all }
+
+  private static var root: String { StateFolder.path(of: "runs") }
   /// Keeps an interrupt from writing into the folder at the same time; true once all files are there.
   private static let folderLock: Mutex<Bool> = Mutex(false)
 
@@ -97,7 +101,7 @@ struct ServerFiles {
       guard let recording, !recording.nodes.isEmpty else { return }
       Self.folderLock.withLock { isWhole in
         do throws(CommandFailure) {
-          if !isWhole { try Self.write(recording, into: folder, withFiles: false) }
+          if !isWhole { try Self.write(recording, into: folder, files: .none) }
           StandardError.write("the logs of the nodes are in \(folder)/\n")
         } catch {
           StandardError.write(error.text)
@@ -134,7 +138,7 @@ struct ServerFiles {
     guard hasFailed || keepsAlways else { return }
     Self.folderLock.withLock { isWhole in
       do throws(CommandFailure) {
-        try Self.write(recording, into: folder(of: seed), withFiles: true)
+        try Self.write(recording, into: folder(of: seed), files: keepsAlways ? .all : .usual)
         isWhole = true
       } catch {
         // The verdict stands even in a folder that cannot be written.
@@ -164,9 +168,10 @@ struct ServerFiles {
   }
 
   /// Only the logs can be read while the run goes on.
-  private static func write(_ recording: ServerRecording, into folder: String, withFiles: Bool)
+  private static func write(_ recording: ServerRecording, into folder: String, files: Extent)
     throws(CommandFailure)
   {
+    let withFiles: Bool = files != .none
     try? FileManager.default.removeItem(atPath: folder)
     if withFiles, !recording.refused.isEmpty {
       try OutputFile.write(recording.refused, to: "\(folder)/refused.txt")
@@ -180,7 +185,8 @@ struct ServerFiles {
       if let history = recording.history(of: place) {
         try OutputFile.write(bytes: history, to: "\(folder)/\(node).history")
       }
-      guard recording.copyFiles(of: place, to: "\(folder)/\(node)") else {
+      guard recording.copyFiles(of: place, to: "\(folder)/\(node)", includingEdits: files == .all)
+      else {
         throw CommandFailure(
           "\(Program.name): cannot write \(folder)/\(node)\n", code: .outputFailure)
       }

@@ -1,18 +1,30 @@
 import OrreryCapture
 import OrreryImages
 import OrreryLinux
+import OrreryPlatform
 import Supervisor
+import Synchronization
 import Terminal
 import Text
 
-/// Finds the secrets that the shell has put into a test command, so that it is stored and printed with `${NAME}`.
+/// Finds the secrets in a test command, so that it is stored and printed with `${NAME}`.
 struct CommandSecrets {
   /// A run of literal text in an argument, and the secret that follows it; the last run has none.
   private typealias Piece = (literal: String, secret: SecretVariable?)
 
-  /// Those of the user's shell and of the current folder.
-  static let current: CommandSecrets = CommandSecrets(
-    SecretVariable.all(inheriting: ServerEnvironment.portableNames, in: "."))
+  private static let known: Mutex<CommandSecrets> = Mutex(CommandSecrets(around: []))
+
+  /// Those of the user's shell, of the current folder, and of the command that `adopt` was given.
+  static var current: CommandSecrets { known.withLock { $0 } }
+
+  /// Adds the secrets that a test command names itself, and passes them on to the processes of its runs.
+  static func adopt(command: [String]) {
+    let all: CommandSecrets = CommandSecrets(around: command)
+    known.withLock { $0 = all }
+    for secret in all.candidates.map(\.variable) where secret.isOfCommand {
+      setenv(SecretVariable.carrier(of: secret.name), secret.value, 1)
+    }
+  }
 
   /// Throwaway passwords that are also words of test commands, as in `go test`; they count only after `=` or `:`.
   private static let commandWords: [String] = ["test", "tests", "pytest", "check"]
@@ -20,10 +32,15 @@ struct CommandSecrets {
   /// The longest first, so that a whole URL is preferred to its password.
   private let candidates: [(variable: SecretVariable, bytes: [UInt8], isWord: Bool)]
 
+  private init(around command: [String]) {
+    self.init(
+      SecretVariable.all(inheriting: ServerEnvironment.portableNames, in: ".", command: command))
+  }
+
   init(_ variables: [SecretVariable]) {
     // A short word such as `postgres` is mostly there by chance, and only the shell could put it back.
     candidates = variables.map { ($0, Array($0.value.utf8), Secrets.isWord($0.value)) }
-      .filter { !$0.isWord || $0.variable.origin == nil }
+      .filter { !$0.isWord || $0.variable.origin == nil || $0.variable.isOfCommand }
       .sorted { $0.bytes.count > $1.bytes.count }
   }
 

@@ -59,8 +59,14 @@ struct NativeCheck {
   private func run() throws(CommandFailure) -> (passed: Set<TestName>, isSuccess: Bool) {
     NativeBuild.announce("running the tests once natively, since some never pass", in: context)
     let began: Int = time(nil)
+    // Only a simulated run finds a listener below `.orrery` wherever the state folder is.
+    let words: [String] = command.words.map { word in
+      Listener.mentioned(in: word).reduce(word) {
+        $0.replacing("./" + $1.path, with: MachinePath.absolute(StateFolder.path(seenAs: $1.path)))
+      }
+    }
     let (lines, isSuccess): ([String], Bool) = try NativeBuild.output(
-      of: command.words, with: command.environment, as: "the native run")
+      of: words, with: command.environment, as: "the native run")
     var log: TestLog = TestLog()
     for line in lines { log.add(line) }
     let outcome: SuiteOutcome = SuiteOutcome(of: log.results, reports: Self.reports(since: began))

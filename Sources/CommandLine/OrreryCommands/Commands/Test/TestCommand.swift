@@ -22,6 +22,7 @@ struct TestCommand {
   let context: CommandContext
 
   func run() throws(CommandFailure) -> ExitCode {
+    CommandSecrets.adopt(command: context.arguments.words)
     try checkArguments()
     // The user has typed the command, and so allowed it.
     ProgramPermission.trustsNamedScenarios.store(true, ordering: .relaxed)
@@ -98,6 +99,12 @@ struct TestCommand {
       let option = context.arguments.givenOptions.first(where: ["strict", "faults-in"].contains)
     {
       throw CommandFailure("\(Program.name) test: --\(option) needs --faults\n", code: .usage)
+    }
+    // A native run would reach the servers that the shell names, and a fixture may well empty those.
+    if context.arguments.isGiven(.nativeCheck), context.arguments[.with] != nil {
+      throw CommandFailure(
+        "\(Program.name) test: --native-check and --with exclude each other\n"
+          + "  outside the simulation, the tests would change your real servers\n", code: .usage)
     }
     // `--jobs` is only an upper limit, which a single run meets.
     let ofCampaigns: [String] =

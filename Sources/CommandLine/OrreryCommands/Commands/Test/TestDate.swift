@@ -6,7 +6,7 @@ import Terminal
 /// The date on which the clocks of `orrery test` start.
 enum TestDate {
   /// The folders that change without a change of the project.
-  private static let ignoredFolders: [String] = [".git", ".orrery"]
+  private static var ignoredFolders: [String] { [".git"] + StateFolder.names }
 
   /// Returns the value of `--date`, or else the date of a campaign that is resumed; nil without either.
   static func given(in context: CommandContext) throws(CommandFailure) -> String? {

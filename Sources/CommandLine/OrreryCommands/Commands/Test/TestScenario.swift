@@ -14,14 +14,19 @@ struct TestScenario {
 
   /// The preset whose faults are aimed into each test.
   static let aimedPreset: String = "production"
-  private static let folder: String = ".orrery/test"
-  /// Where the current folder is, seen from there.
-  private static let project: String = "../.."
+  private static var folder: String { StateFolder.path(of: StateFolder.tests) }
+  /// Where the current folder is, seen from there; a relative path stays true in another checkout.
+  private static var project: String {
+    let here: String = MachineLinks.resolved(MachinePath.absolute("."))
+    return MachineLinks.resolved(MachinePath.absolute(folder + "/../..")) == here ? "../.." : here
+  }
   /// A test suite may log and allocate more than a server does.
-  private static let options: Members = [
-    ("folder", .text(project)), ("preemption", .flag(true)), ("memory_mib", .integer(8_192)),
-    ("output_mib", .integer(512)),
-  ]
+  private static var options: Members {
+    [
+      ("folder", .text(project)), ("preemption", .flag(true)), ("memory_mib", .integer(8_192)),
+      ("output_mib", .integer(512)),
+    ]
+  }
 
   private let name: String
   private var document: JSON5Value
@@ -94,21 +99,20 @@ struct TestScenario {
     let path: String =
       "\(Self.folder)/\(name)-\(Digest(of: Array(text.utf8)).description.prefix(8)).json5"
     try OutputFile.write(text, to: path)
-    try Self.writeListeners(mentionedIn: text, to: "")
+    try Self.writeListeners(mentionedIn: text, to: ".")
     return path
   }
 
-  /// Writes the listeners that a command needs into a workspace, whose path is empty or ends in a slash.
+  /// Writes the listeners that a command needs into the state folder of a workspace.
   ///
   /// An unchanged file stays in place, since a campaign in another terminal would take a new one for an edit.
   static func writeListeners(mentionedIn command: String, to workspace: String)
     throws(CommandFailure)
   {
-    for listener in Listener.mentioned(in: command)
-    where FileManager.default.contents(atPath: workspace + listener.path)
-      != Data(listener.text.utf8)
-    {
-      try OutputFile.write(listener.text, to: workspace + listener.path)
+    for listener in Listener.mentioned(in: command) {
+      let path: String = StateFolder.path(seenAs: listener.path, in: workspace)
+      guard FileManager.default.contents(atPath: path) != Data(listener.text.utf8) else { continue }
+      try OutputFile.write(listener.text, to: path)
     }
   }
 }

@@ -199,7 +199,7 @@ struct TestSummary {
     let omitted: Int = Self.grouped(rows).count - Self.mostRows
     let advice: String =
       "A test that always fails may need what a simulated machine lacks, such as the internet or a "
-      + "server of yours; --native-check runs the tests once without \(Program.name) to tell."
+      + "server of yours."
     let needsAdvice: Bool =
       table.runs > 1 && !review.hasNativeCheck
       && rows.contains { $0.standing == .alwaysFails && $0.isKnown != true && $0.verdict == nil }

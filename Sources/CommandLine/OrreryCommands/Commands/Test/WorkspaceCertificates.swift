@@ -6,9 +6,8 @@ import Text
 /// Finds out when the certificates in the current folder expire, so that no seed draws a later date.
 enum WorkspaceCertificates {
   /// The folders of tools, builds and dependencies, whose certificates are not those of the tests.
-  private static let ignoredFolders: [String] = [
-    ".git", ".orrery", "node_modules", "site-packages", "vendor", "target", ".build",
-  ]
+  private static let ignoredFolders: [String] =
+    [".git", "node_modules", "site-packages", "vendor", "target", ".build"] + StateFolder.names
   /// The endings of files that may hold certificates in binary form.
   private static let binaryEndings: [String] = [".der", ".cer", ".crt", ".jks"]
   /// Any other file is read only if its path has one of these words.

@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryLinux
 import OrreryPlatform
 import Reporting
 import Scenarios
@@ -53,7 +54,7 @@ struct ZooCommand {
       throw CommandFailure(
         "\(Program.name) zoo: \(run) does not fail when repeated\n", code: .nondeterminism)
     }
-    let path = ".orrery/zoo/\(CapsuleFile.name(of: run))"
+    let path = StateFolder.path(of: "zoo/\(CapsuleFile.name(of: run))")
     try OutputFile.write(CapsuleForm.capsule.text(of: small), to: path)
     let mended = try CapsuleReplay(context: context).examine(path + Self.mend)
     if mended.state != .fixed {

@@ -7,7 +7,9 @@ import OrreryPlatform
 
 /// Exports a node's files after a run, for the user to inspect.
 ///
-/// CI uploads them, so they are only what the node has changed, with secrets masked.
+/// CI uploads them, and nobody can list all files that hold a secret. So only three kinds are kept, with secrets
+/// masked: what the node has written to its simulated disk, the files that it has created, and what it has added to
+/// logs. Of any other file that it has changed, only the name is kept.
 extension Host {
   var originals: OriginalFiles {
     var sources: [(path: String, real: String)] = layout.placements.map {
@@ -20,8 +22,36 @@ extension Host {
     return OriginalFiles(sources)
   }
 
-  func export(to folder: String) -> Bool {
+  func export(to folder: String, includingEdits: Bool) -> Bool {
     let originals: OriginalFiles = self.originals
+    guard FileTree.makeFolder(folder, like: FileTree.status(of: disk.root)) else { return false }
+    var edited: [String] = []
+    for (path, real) in writtenEntries {
+      guard let status = FileTree.status(of: real),
+        layout.disk.contains(path) || !originals.isUnchanged(path, at: real),
+        !status.isRegular || !isSecret(path) && !originals.isCopy(real, size: status.st_size)
+      else { continue }
+      let original: String? =
+        includingEdits ? nil : original(behind: path, with: status, among: originals)
+      guard original == nil || Self.isLog(path) else {
+        edited.append(path)
+        continue
+      }
+      let (root, rest): (String, String) =
+        layout.hasDirectory && path.isPath(within: NodePaths.directory)
+        ? (folder, String(path.dropFirst(NodePaths.directory.count))) : (folder + ".root", path)
+      for above in [""] + FileTree.ancestors(of: rest) { FileTree.makeFolder(root + above) }
+      let start: Int = original.map { OriginalFiles.size(of: $0, ifItBegins: real) } ?? 0
+      guard FileTree.copy(real, to: root + rest, as: status, from: start, through: masking) else {
+        return false
+      }
+    }
+    return edited.isEmpty
+      || FileTree.write(edited.sorted().map { $0 + "\n" }.joined(), to: folder + ".changed")
+  }
+
+  /// The files in the node's layer and the entries of its disks, each with the node's path and the real one.
+  private var writtenEntries: [(path: String, real: String)] {
     var entries: [(path: String, real: String)] = (files.layer?.contents ?? []).filter {
       !NodeSettings.paths.contains($0.path) && access($0.real, R_OK) == 0
     }
@@ -32,20 +62,21 @@ extension Host {
       entries.append((path, real))
       entries += FileTree.entries(of: real).map { ("\(path)/\($0.path)", "\(real)/\($0.path)") }
     }
-    guard FileTree.makeFolder(folder, like: FileTree.status(of: disk.root)) else { return false }
-    return entries.allSatisfy { path, real in
-      guard let status = FileTree.status(of: real),
-        layout.disk.contains(path) || !originals.isUnchanged(path, at: real)
-      else { return true }
-      if status.isRegular, isSecret(path) || originals.isCopy(real, size: status.st_size) {
-        return true
-      }
-      let (root, rest): (String, String) =
-        layout.hasDirectory && path.isPath(within: NodePaths.directory)
-        ? (folder, String(path.dropFirst(NodePaths.directory.count))) : (folder + ".root", path)
-      for above in [""] + FileTree.ancestors(of: rest) { FileTree.makeFolder(root + above) }
-      return FileTree.copy(real, to: root + rest, as: status, through: masking)
-    }
+    return entries
+  }
+
+  /// The real file that was at a path outside the simulated disk before the run; nil if there was none.
+  private func original(behind path: String, with status: stat, among originals: OriginalFiles)
+    -> String?
+  {
+    guard status.isRegular, layout.isInLayer(path) else { return nil }
+    // Without an image, the layer lies over the machine's own files.
+    return originals.original(of: path)
+      ?? (container == nil && FileTree.status(of: path) != nil ? path : nil)
+  }
+
+  private static func isLog(_ path: String) -> Bool {
+    path.hasSuffix(".log") || path.isPath(within: "/var/log")
   }
 
   private func isSecret(_ path: String) -> Bool {

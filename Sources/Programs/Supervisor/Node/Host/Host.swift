@@ -60,6 +60,7 @@ final class Host: ServerHost {
   var inputs: SetupInputs?
   /// Logs which of the user's files the node uses; nil unless Orrery is watching those files for edits during the runs.
   let sightings: SightingLog?
+  let credentialFiles: CredentialWatch
   var capture: RunCapture? { didSet { attachCapture() } }
 
   init(
@@ -70,6 +71,7 @@ final class Host: ServerHost {
     self.instruments = instruments
     self.container = container
     sightings = SightingLog(scenarioFolder: plan.folder)
+    credentialFiles = CredentialWatch(teaching: plan.secrets)
     credentials = container?.credentials ?? Credentials(of: user == "root" ? 0 : 1_000)
     (self.nodeIndex, self.plan, name, userName) = (nodeIndex, plan, plan.names[nodeIndex], user)
     (self.sandbox, annex) = (sandbox, sandbox.directories.directory(of: name + ".host"))
@@ -134,6 +136,7 @@ final class Host: ServerHost {
 
   func install(filesOf other: any ServerHost) -> Bool {
     guard let other = other as? Host else { return false }
+    plan.secrets.learn(other.secrets.learned)
     defer { disk.copyExtendedAttributes(of: other.disk) }
     return replaceFiles { FileTree.copy(other.directory, to: directory) && files.copy(other.files) }
   }
@@ -241,7 +244,7 @@ final class Host: ServerHost {
       disks.compactMap(\.writeBackTime).min() ?? .max, sendShared(from: &step, at: now))
     step.program.wake = wake == .max ? nil : max(wake, now)
     (step.hasWritten, step.sync) = (disk.hasChanged, syncs.count > syncsBefore ? syncs.count : nil)
-    step.setbacks = takeSetbacks()
+    (step.setbacks, step.learnedSecrets) = (takeSetbacks(), credentialFiles.takeNew())
     (step.disk, step.localState) = (DiskActivity(takingFrom: disks, ofNode: nodeIndex), localState)
     return step
   }

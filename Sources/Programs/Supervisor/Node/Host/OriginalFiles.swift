@@ -37,6 +37,21 @@ final class OriginalFiles {
     }
   }
 
+  /// The real path of the file that the node was given at `path`; nil if it was given none there.
+  func original(of path: String) -> String? {
+    sources.lazy.filter { $0.path.isEmpty || path.isPath(within: $0.path) }
+      .map { $0.real + path.dropFirst($0.path.count) }.first { FileTree.status(of: $0) != nil }
+  }
+
+  /// The size of a file if another one begins with all of its contents, and otherwise zero.
+  static func size(of original: String, ifItBegins real: String) -> Int {
+    guard let old = Descriptor.open(original, flags: O_RDONLY | O_NOFOLLOW | O_NONBLOCK),
+      old.status.isRegular,
+      let new = Descriptor.open(real, flags: O_RDONLY), begins(new, with: old)
+    else { return 0 }
+    return old.status.st_size
+  }
+
   /// Whether a real file has the contents of one that the user gave the node, which has then moved or copied it.
   func isCopy(_ real: String, size: Int) -> Bool {
     size >= Self.leastCopy && bySize[size]?.contains { Self.isEqual(real, to: $0) } == true
@@ -56,10 +71,14 @@ final class OriginalFiles {
       let right = Descriptor.open(other, flags: O_RDONLY),
       left.status.st_size == right.status.st_size
     else { return false }
+    return begins(left, with: right)
+  }
+
+  private static func begins(_ file: Descriptor, with head: Descriptor) -> Bool {
     let chunk: Int = 1 << 16
-    for offset in stride(from: 0, to: left.status.st_size, by: chunk) {
-      let ours: [UInt8] = left.bytes(at: offset, count: chunk)
-      let theirs: [UInt8] = right.bytes(at: offset, count: chunk)
+    for offset in stride(from: 0, to: head.status.st_size, by: chunk) {
+      let theirs: [UInt8] = head.bytes(at: offset, count: chunk)
+      let ours: [UInt8] = file.bytes(at: offset, count: theirs.count)
       guard ours.count == theirs.count, memcmp(ours, theirs, ours.count) == 0 else { return false }
     }
     return true

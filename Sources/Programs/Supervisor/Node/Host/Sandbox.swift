@@ -181,6 +181,9 @@ final class Sandbox {
   ) -> Result {
     guard let layer = host.files.layer else { preconditionFailure("the layer is mounted first") }
     var mounts: [Mount] = commonMounts(for: host, texts: texts)
+    if let (source, target) = host.layout.stateMount {
+      mounts.append((source, target, orrery_read_only))
+    }
     mounts += dataMounts(for: host)
     mounts += [("\(host.annex)/out", "/orrery/out", orrery_writable)]
     for (source, target) in host.trust?.mounts ?? [] {

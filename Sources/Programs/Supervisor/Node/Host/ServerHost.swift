@@ -110,6 +110,8 @@ package struct HostStep: Sendable {
   ///
   /// Each follows the node's name in a sentence.
   package var deeds: [String] = []
+  /// The secrets that the run's nodes have learned since this node's previous step.
+  package var learnedSecrets: [String] = []
 }
 
 /// The machine of a real server: a kernel with sockets and a disk, and its supervised program.
@@ -144,9 +146,11 @@ package protocol ServerHost: NetworkFaultTarget {
   func install(_ files: [(source: String, name: String)]) -> Bool
   /// Replaces the node's files by copies of those of another host with the same layout.
   func install(filesOf other: any ServerHost) -> Bool
-  /// Copies the files that the node has changed: those of its directory to `path`, and all others to `path` with
+  /// Copies the files that are kept of a run: those of the node's directory to `path`, and all others to `path` with
   /// `.root` appended.
-  func export(to path: String) -> Bool
+  ///
+  /// `includingEdits` adds the user's files that the node has changed, of which otherwise only the names are kept.
+  func export(to path: String, includingEdits: Bool) -> Bool
   func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure)
   /// Kills the node's program, whose connections the simulated kernel then closes.
   func stop()
@@ -196,9 +200,11 @@ extension HostPlan {
       folder: MachinePath.absolute(folder), hasMocks: !mocks.isEmpty, hasHooks: breakpoints.preempts
     )
     let commons: Commons? = areAlone ? nil : Commons(of: self, in: sandbox.directories)
+    var plan: HostPlan = self
+    plan.secrets = secrets.learning()
     return names.indices.map {
       Host(
-        $0, of: self, user: users[$0], running: containers[$0], in: sandbox, at: commons,
+        $0, of: plan, user: users[$0], running: containers[$0], in: sandbox, at: commons,
         seed: seed,
         instruments: instruments)
     }

@@ -115,8 +115,8 @@ package final class ServerRecording: @unchecked Sendable {
     hosts[nodeIndex].history.map { secrets.masking($0) }
   }
 
-  /// Copies the files that a node has changed to a path; returns false if that fails.
-  package func copyFiles(of nodeIndex: Int, to path: String) -> Bool {
-    hosts[nodeIndex].export(to: path)
+  /// Copies the files that are kept of a node to a path; returns false if that fails.
+  package func copyFiles(of nodeIndex: Int, to path: String, includingEdits: Bool) -> Bool {
+    hosts[nodeIndex].export(to: path, includingEdits: includingEdits)
   }
 }

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryCapture
 import Synchronization
 
 /// The files and output of a node's setup command, which this process keeps for all its runs, and `SetupStore` for
@@ -56,6 +57,8 @@ package final class SetupResult: @unchecked Sendable {
   package private(set) var complaint: String?
   private var spinningPlace: String?
   package private(set) var end: ProgramFailure?
+  /// The secrets in the files that the setup command has opened.
+  package var learnedSecrets: ArraySlice<String> { host?.secrets.learned ?? [] }
 
   /// A callback for a setup command's new log lines and their virtual time in nanoseconds.
   ///
@@ -106,7 +109,8 @@ package final class SetupResult: @unchecked Sendable {
     }
     guard let made = host as? Host else { return }
     made.inputs = nil
-    guard complaint == nil, size <= Self.mostLogBytes else { return }
+    // A later process would not learn those secrets, unless the cache held them in clear.
+    guard complaint == nil, size <= Self.mostLogBytes, learnedSecrets.isEmpty else { return }
     store.save(made, report: [["\(checksum)"], refusedCalls, assertions, log])
   }
   #endif

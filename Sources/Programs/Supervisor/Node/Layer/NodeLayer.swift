@@ -98,7 +98,7 @@ final class NodeLayer {
   /// `folders` in it.
   func mount(withFolders folders: [String], in layout: NodeLayout) throws(ProgramFailure) {
     workspace = layout.workspace
-    for path in folders + [workspace].compactMap(\.self)
+    for path in folders + [workspace, layout.stateMount?.target].compactMap(\.self)
     where prepare(path) == nil || !makeFolder(path) {
       throw .notStarted(call: "mkdir \(path)", code: ENOTDIR)
     }

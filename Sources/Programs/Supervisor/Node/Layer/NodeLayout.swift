@@ -69,6 +69,8 @@ package struct NodeLayout: Hashable, Sendable {
   package var directory: String?
   /// A folder of the machine, with links resolved, in which the node's program starts; it is writable wherever it lies.
   package var workspace: String?
+  /// The project's state folder, if it is not `.orrery` in the workspace.
+  package var stateFolder: String?
   package var hostname: String?
   package var forwards: [Forward] = []
 
@@ -124,6 +126,15 @@ package struct NodeLayout: Hashable, Sendable {
   /// The real folder in which the node's program starts, if one of the node's own mounts, such as `/tmp`, would hide
   /// it; nil otherwise.
   var coveredWorkspace: String? { workspace.flatMap { Self.isOwn($0) ? $0 : nil } }
+
+  /// The state's files for tests, and the path at which the node sees them; nil unless those differ.
+  var stateMount: (source: String, target: String)? {
+    guard let stateFolder, let workspace else { return nil }
+    return (
+      "\(stateFolder)/\(StateFolder.tests)",
+      "\(workspace)/\(StateFolder.usualName)/\(StateFolder.tests)"
+    )
+  }
 
   func isInWorkspace(_ path: String) -> Bool { workspace.map(path.isPath) == true }
 

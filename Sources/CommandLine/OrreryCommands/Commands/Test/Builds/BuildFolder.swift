@@ -5,9 +5,12 @@ import OrreryPlatform
 
 /// Where the test programs of one command are kept; the path depends only on the command, since a run sees it.
 struct BuildFolder {
-  static let root: String = ".orrery/test/builds"
+  /// The folder of all builds, as a run sees it from its workspace.
+  static let seenRoot: String = ".orrery/test/builds"
+  private static var root: String { StateFolder.path(seenAs: seenRoot) }
   private static let mostKept: Int = 4
 
+  /// The folder as a run sees it from its workspace.
   let path: String
   /// A folder of this process, which is gone after the build.
   let scratch: String
@@ -20,7 +23,7 @@ struct BuildFolder {
       CommandSecrets.current.held(in: [word]).isEmpty ? word : CommandSecrets.current.scripted(word)
     }
     let digest: Digest = Digest(of: Array(named.joined(separator: "\0").utf8))
-    path = "\(Self.root)/\(runner)-\(digest.description.prefix(8))"
+    path = "\(Self.seenRoot)/\(runner)-\(digest.description.prefix(8))"
     scratch = "\(Self.root)/scratch-\(getpid())"
     try OutputFile.write("*\n", to: Self.root + "/.gitignore")
     FileTree.remove(scratch)
@@ -30,6 +33,7 @@ struct BuildFolder {
 
   /// An unchanged build stays in place, since a campaign in another terminal may be using it.
   func publish() throws(CommandFailure) {
+    let path: String = StateFolder.path(seenAs: path)
     if !FileManager.default.contentsEqual(atPath: draft, andPath: path) {
       FileTree.remove(path)
       guard rename(draft, path) == 0 else { throw Self.failure(path) }

@@ -72,15 +72,25 @@ enum BuildSources {
 
   /// The files below a folder such as `root(above:)` returns, with their paths relative to the workspace.
   static func files(below folder: String, of workspace: String) -> [(path: String, status: stat)] {
+    files(
+      below: folder, of: workspace, besides: FileTree.status(of: StateFolder(of: workspace).real))
+  }
+
+  private static func files(below folder: String, of workspace: String, besides state: stat?) -> [(
+    path: String, status: stat
+  )] {
     let names: [String] = FileTree.names(in: "\(workspace)/\(folder)")
     return names.flatMap { (name: String) -> [(path: String, status: stat)] in
       let path: String = folder + name
       guard !name.hasPrefix(".") || settingsFolders.contains(name),
         !outputEndings.contains(where: name.hasSuffix), !name.hasPrefix("#"),
         resultFolders[name]?.contains(where: names.contains) != true,
-        let status = FileTree.status(of: "\(workspace)/\(path)")
+        let status = FileTree.status(of: "\(workspace)/\(path)"),
+        status.st_ino != state?.st_ino || status.st_dev != state?.st_dev
       else { return [] }
-      if status.st_mode & S_IFMT == S_IFDIR { return files(below: path + "/", of: workspace) }
+      if status.st_mode & S_IFMT == S_IFDIR {
+        return files(below: path + "/", of: workspace, besides: state)
+      }
       var target: stat = status
       let isThere: Bool = stat(FileName.bytes(of: "\(workspace)/\(path)"), &target) == 0
       return isThere && target.st_mode & S_IFMT == S_IFREG ? [(path, target)] : []

@@ -85,7 +85,7 @@ struct BuildStamp: Codable {
         let workspace = file.workspace
       else { continue }
       try TestScenario.writeListeners(
-        mentionedIn: command(of: file).joined(separator: " "), to: workspace + "/")
+        mentionedIn: command(of: file).joined(separator: " "), to: workspace)
       guard let change = staleness(of: file) else { continue }
       let replay: TestReplayCommand? = read(for: file, in: workspace).map {
         $0.replays[file.digest.description] ?? $0.latest
@@ -105,7 +105,8 @@ struct BuildStamp: Codable {
   /// A clause about a result of the build that a scenario names and that is gone, as those of old builds are.
   private static func missingBuild(of file: ScenarioFile) -> String? {
     command(of: file).first {
-      $0.hasPrefix(BuildFolder.root + "/") && !ScenarioFile.isFile("\(file.workspace ?? ".")/\($0)")
+      $0.hasPrefix(BuildFolder.seenRoot + "/")
+        && !ScenarioFile.isFile(StateFolder.path(seenAs: $0, in: file.workspace ?? "."))
     }.map { "\($0) was removed" }
   }
 
@@ -127,13 +128,16 @@ struct BuildStamp: Codable {
   }
 
   private static func read(for file: ScenarioFile, in workspace: String) -> BuildStamp? {
-    FileManager.default.contents(atPath: "\(workspace)/\(folder)/\(name(for: file))").flatMap {
+    FileManager.default.contents(
+      atPath: StateFolder.path(seenAs: "\(folder)/\(name(for: file))", in: workspace)
+    ).flatMap {
       StableJSON.read(String(decoding: $0, as: UTF8.self), as: BuildStamp.self)
     }
   }
 
   private func write(for file: ScenarioFile) throws(CommandFailure) {
-    try OutputFile.write(StableJSON.line(self), to: "\(Self.folder)/\(Self.name(for: file))")
+    try OutputFile.write(
+      StableJSON.line(self), to: StateFolder.path(seenAs: "\(Self.folder)/\(Self.name(for: file))"))
   }
 
   /// A clause about the first source that differs from its record; nil if none does.

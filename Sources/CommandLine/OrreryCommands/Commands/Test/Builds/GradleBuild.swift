@@ -46,14 +46,20 @@ enum GradleBuild {
     let options: [String] =
       common.filter { option in
         !option.hasPrefix("--console") || !words.contains { $0.hasPrefix("--console") }
-      } + ["--init-script", folder.path + "/init.gradle"]
+      }
+    let seen: String = folder.path + "/init.gradle"
     NativeBuild.announce("building the tests with Gradle", in: context)
     let once: [String] = words.filter { !["-t", "--continuous", "--daemon"].contains($0) }
-    try NativeBuild.run(withCaches + once + options + ["-PorreryOnlyBuilds"], with: environment) {
+    try NativeBuild.run(
+      withCaches + once + options + [
+        "--init-script", StateFolder.path(seenAs: seen), "-PorreryOnlyBuilds",
+      ], with: environment
+    ) {
       $0.hasPrefix("> Task ") && !$0.hasSuffix(" FAILED")
     }
     // Without `--continue`, a failure in one project would keep the tests of the next from running.
     let ofRuns: [String] = ["--offline", "--continue"].filter { !words.contains($0) }
-    return withCaches + GradleCommand.keepingBuild(in: words) + options + ofRuns
+    return withCaches + GradleCommand.keepingBuild(in: words) + options + ["--init-script", seen]
+      + ofRuns
   }
 }

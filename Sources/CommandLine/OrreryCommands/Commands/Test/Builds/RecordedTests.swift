@@ -132,10 +132,10 @@ enum RecordedTests {
       .joined(separator: " &&\n  ")
   }
 
-  /// How the script names a file of its build, whose folder may lie outside the current one.
+  /// How the script names a file of its build.
   static func spelling(of file: String, in folder: BuildFolder) -> String {
     let path: String = NativeBuild.quoted("\(folder.path)/\(file)")
-    return folder.path.hasPrefix("/") ? path : #""$top"/"# + path
+    return #""$top"/"# + path
   }
 
   /// How the script names a path; nil if a node's own `/tmp` covers it.

@@ -35,7 +35,8 @@ struct NameCalls: ServerCallHandler {
 
   func link(_ source: Location, as path: Location) -> Treatment {
     change(source, failingInProc: EXDEV) {
-      change(path, failingInProc: EEXIST) {
+      host.credentialFiles.note(source, in: call)
+      return change(path, failingInProc: EEXIST) {
         AttributeCalls(call).naming(source, in: [path], after: add(path))
       }
     }
@@ -54,7 +55,8 @@ struct NameCalls: ServerCallHandler {
   func rename(_ source: Location, to target: Location, flags: Int32 = 0) -> Treatment {
     guard [0, Linux.noReplace, Linux.exchange].contains(flags) else { return .failure(EINVAL) }
     return change(source, failingInProc: EACCES) {
-      change(target, failingInProc: EXDEV) {
+      host.credentialFiles.note(source, in: call)
+      return change(target, failingInProc: EXDEV) {
         let move: Treatment = move(source, to: target, exchanges: flags == Linux.exchange)
         return AttributeCalls(call).naming(source, in: [source, target], after: move)
       }

@@ -54,6 +54,7 @@ struct OpenCalls: CallHandler {
         return open(pipeAt: "/proc/\(thread.identifier)/root\(name)", flags: flags)
       }
       isDirectory = isDirectory || existing?.isDirectory == true
+      if existing?.isRegular == true { call.host.credentialFiles.note(path, in: call) }
       return open(existing, at: path, flags: flags, flagsIndex: flagsIndex)
     }
     // These have state of their own, so the table must know them before any `dup` or `fork`.
