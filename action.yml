@@ -126,6 +126,8 @@ runs:
         test -z "$INPUT_SERVICES" || test -n "$INPUT_COMMAND" || fail "services needs command"
         reports=$(mktemp -d "$RUNNER_TEMP/orrery-reports.XXXXXX")
         echo "reports=$reports" >>"$GITHUB_OUTPUT"
+        # The runs of a read-only workspace must be where the end of this step looks for them.
+        test -w . || export ORRERY_STATE_DIR=${ORRERY_STATE_DIR:-$RUNNER_TEMP/orrery-state}
         read -ra words <<<"${INPUT_SCENARIOS//$'\n'/ } ${INPUT_ARGUMENTS//$'\n'/ }"
         if test -n "$INPUT_BASELINE"; then
           [[ " ${words[*]} " == *" --fail-on"[\ =]* ]] || words+=(--fail-on new)

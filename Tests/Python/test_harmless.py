@@ -29,17 +29,16 @@ def test_a_native_check_is_refused_beside_servers_and_never_advised(lab):
 
 
 def test_of_the_users_files_only_names_and_new_log_lines_are_kept(lab):
-    lab.write("notes", "private words\n")
-    lab.write("moved", "other private words\n")
+    for name in ["notes", "edited", "renamed", "folder/inner"]:
+        lab.write(name, f"private words in {name}\n")
     lab.write("app.log", "an earlier line\n")
-    script = "echo more >>notes; sed -i s/other/some/ moved; echo new line >>app.log; echo made >made; exit 1"
-    shell(lab, f"{TEST} --replay 1 -- sh -c '{script}'".replace("--seed 1 --runs 1 ", ""))
+    script = ("echo more >>notes; sed -i.bak s/words/text/ edited; echo more >>renamed; mv renamed other; "
+              "mv folder moved; echo new line >>app.log; echo made >made.tmp; mv made.tmp made; exit 1")
+    shell(lab, f"orrery test --replay 1 -- sh -c '{script}'")
     files = kept(lab) / f"n1.root{lab.folder}"
     assert {path.name: path.read_text() for path in files.iterdir()} == {"app.log": "new line\n", "made": "made\n"}
-    assert (kept(lab) / "n1.changed").read_text().split() == [f"{lab.folder}/moved", f"{lab.folder}/notes"]
-    [scenario] = lab.folder.glob(".orrery/test/*.json5")
-    shell(lab, f"orrery replay {scenario}@1 --allow-scenario --no-story --keep")
-    assert (files / "notes").read_text() == "private words\nmore\n"
+    assert (kept(lab) / "n1.changed").read_text().split() == [
+        f"{lab.folder}/{name}" for name in ["edited", "edited.bak", "moved/inner", "notes", "other"]]
 
 
 FILES = {
@@ -52,6 +51,10 @@ FILES = {
     "home/.m2/settings.xml": f"<server><password>{SECRET}6</password></server>\n",
     "config/database.yml": f"test:\r\n  password: '{SECRET}7'\r\n",
     "config/account.json": json.dumps({"author": "Ada1Lovelace", "key": "user_12345", "apiKey": SECRET + "8"}),
+    "env.test": f"export DB_PASSWORD={SECRET}\n",
+    "github.token": SECRET,
+    "credentials.csv": f"Access key ID,Secret access key\nme,{SECRET}\n",
+    "app.properties": f"url=jdbc:postgresql://db/shop?password={SECRET}&ssl=true\n",
     "api-token.txt": SECRET + "9\n",
     ".git/config": f"[http]\n\textraheader = AUTHORIZATION: basic {LOGIN}\n",
 }
@@ -60,18 +63,28 @@ FILES = {
 @pytest.mark.parametrize("name", FILES)
 def test_a_secret_is_learned_from_a_file_that_the_run_opens(lab, name):
     lab.write(name, FILES[name])
-    lab.write("t.sh", f'cat {name} >copy; echo "not ok 1 - got $(tr -d "\\r\\n" <{name})"; exit 1')
+    lab.write("t.sh", f'(echo; cat {name}) >copy; echo "not ok 1 - got $(tr -d "\\r\\n" <{name})"; exit 1')
     text = shell(lab, f"{TEST} {REPORTS} -- sh t.sh") + written(lab)
     assert "********" in text and SECRET not in text and LOGIN not in text
     assert ("Ada1Lovelace" in text and "user_12345" in text) == name.endswith(".json")
 
 
-def test_a_file_that_is_only_renamed_is_masked_and_a_programs_own_token_is_not(lab):
+def test_a_renamed_file_teaches_its_secret_and_a_programs_own_token_does_not(lab):
     lab.write("conf/.env", f"API_TOKEN={SECRET}\n")
-    lab.write("t.sh", "mv conf/.env old; echo lease-4711 >token; echo not ok 1 - $(cat token); exit 1")
+    lab.write("t.sh", "mv conf/.env old; echo lease-4711 >token; echo not ok 1 - $(cat token old); exit 1")
     text = shell(lab, f"{TEST} -- sh t.sh")
-    assert "lease-4711" in text and SECRET not in written(lab)
-    assert (kept(lab) / f"n1.root{lab.folder}/old").read_text() == "API_TOKEN=**********\n"
+    assert "lease-4711 API_TOKEN=**********" in text and SECRET not in written(lab)
+
+
+@pytest.mark.parametrize("name, content", [
+    (".test_durations", '{"tests/test_auth.py::test_expired_session": 0.5}'),
+    ("fixtures/token.json", '{"name": "test_expired_session",\n "text": "is not valid any more"}'),
+    ("fixtures/passwords.txt", "".join(f"example{number}\n" for number in range(100)) + "test_expired_session2"),
+])
+def test_the_data_of_tests_stays_readable(lab, name, content):
+    lab.write(name, content)
+    text = shell(lab, f"{TEST} -- sh -c 'cat {name} >&2; echo; echo not ok 1 - test_expired_session2; exit 1'")
+    assert "*" not in text + (kept(lab) / "n1.log").read_text()
 
 
 @pytest.mark.parametrize("command", [
@@ -88,8 +101,10 @@ def test_a_secret_that_only_the_command_names_reaches_the_run_and_no_output(lab,
 
 
 def test_ordinary_options_are_no_secrets(lab):
-    command = "false --keyword=test_login_2 --max-tokens=10000 --auth=basic --token-file=a/b.txt --passes=1000"
-    assert campaign(lab, command)[1].endswith(command)
+    command = ("env PGPASSWORD=postgres AUTH_BACKEND=ldap.Backend2 false --keyword=test_login_2 --max-tokens=10000 "
+               "--auth=basic --token-file=a/b.txt --sort-key=created_at2 --pass=inline --skip-token integration2 "
+               "-t 'token: expires soon' 't.py::test_login[password=hunter22]'")
+    assert "${" not in campaign(lab, command)[1]
 
 
 SERVICE = """
@@ -106,7 +121,8 @@ def test_the_secrets_of_a_service_are_masked_on_every_node_and_stay_out_of_the_s
     lab.write("conf/.env", f"API_TOKEN={SECRET}3\n")
     lab.write("Dockerfile", 'FROM python\nWORKDIR /app\nCOPY . .\nCMD ["/usr/bin/python3", "app.py"]\n')
     lab.write("compose.yaml", "services:\n  web:\n    build: .\n    ports: ['8000:8000']\n    environment:\n"
-              f"      - PAYMENT_SECRET_KEY={SECRET}1\n      - DSN=postgres://me:{SECRET}2@db/shop\n")
+              f"      - PAYMENT_SECRET_KEY=${{UNSET:-{SECRET}1}}\n"
+              f"      - DSN=postgres://me:{SECRET}2@db/shop\n")
     lab.write("t.py", "import socket\nanswer = socket.create_connection(('localhost', 8000)).makefile().read()\n"
               f"print('not ok 1 - found', answer.count({SECRET[:4]!r} + {SECRET[4:]!r}), answer); exit(1)")
     text = shell(lab, f"orrery test --jobs 1 --seed 1 --runs 2 {REPORTS} --with compose.yaml -- /usr/bin/python3 t.py")
@@ -133,6 +149,16 @@ def test_the_state_folder_can_be_anywhere(lab, shop, move):
                  "$(grep -o 'F-[0-9a-f]*' ../cache/state/findings.json) --allow-scenario --no-story")
     assert f"{lab.folder}/cache/state/runs/" in text and (lab.folder / "cache/state/.gitignore").read_text() == "*\n"
     assert not (shop / ".orrery").is_dir() or (shop / ".orrery").is_symlink()
+
+
+@pytest.mark.slow
+def test_a_capsule_from_a_moved_state_folder_replays_in_another_checkout(lab):
+    lab.write("a/t", "exit 1")
+    lab.write("b/t", "exit 0")
+    shell(lab, f"cd a; export ORRERY_STATE_DIR=../state; {TEST} -- sh -c 'sh t'; orrery shrink --allow-scenario --save "
+          "--for 1s $(grep -o 'F-[0-9a-f]*' ../state/findings.json) && cp -r traces ../b", code=0)
+    replay = "ORRERY_STATE_DIR=../state orrery replay traces --allow-scenario --no-story"
+    assert "STILL FAILING" in shell(lab, f"cd a; {replay}") and "FIXED" in shell(lab, f"cd b; {replay}", code=0)
 
 
 @pytest.mark.parametrize("place", ["home/.local/state/orrery", "temporary"])

@@ -92,5 +92,5 @@ def test_a_kept_run_has_only_what_a_node_has_changed(lab):
                    files={"/a": "aws", "/data": "aws"}, disk=["/data", "/volume"])
     lab.run(client, shell("sleep 999", files=["aws"]), 1, verb="run --no-story")
     [kept] = lab.folder.glob(".orrery/runs/*")
-    assert {str(path.relative_to(kept)) for path in kept.glob("*/**/*") if path.is_file()} == {
-        "n2.root/a/config", "n2.root/data/made"}
+    assert {str(path.relative_to(kept)) for path in kept.glob("*/**/*") if path.is_file()} == {"n2.root/data/made"}
+    assert (kept / "n2.changed").read_text() == "/a/config\n"

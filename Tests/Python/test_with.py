@@ -127,7 +127,7 @@ def test_a_workflow_gives_services_and_variables(project):
 
 def test_a_compose_file_needs_no_docker(project):
     output = project.orrery("test --with compose.yaml --replay 1 -- sh suite 7001")
-    assert "<redis://:a%2Fb@127.0.0.1:7001 >" in output and "not started: web" in output
+    assert "<redis://:*****@127.0.0.1:7001 >" in output and "not started: web" in output
 
 
 def test_an_image_on_this_machine_is_used(project):

@@ -109,6 +109,7 @@ struct TidyTests {
       "Sources/Engine/ProtocolKit/StateIdentity.swift": "uses Hasher",
       "Sources/Engine/ProtocolKit/Rules/DurableGhost.swift": "uses Hasher",
       "Sources/Checkers/Checking/Assessment.swift": "uses Hasher",
+      "Sources/Programs/OrreryCapture/Secrets.swift": "uses Hasher",
       "Sources/Engine/Simulation/Faults/Fault.swift": "uses Hasher",
       "Sources/Engine/Simulation/Faults/FaultKind.swift": "uses Hasher",
     ]

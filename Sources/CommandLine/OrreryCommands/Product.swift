@@ -1,5 +1,6 @@
 import Exploration
 import OrreryExhaustion
+import OrreryLinux
 import OrreryPlatform
 import OrreryWorkers
 import Scenarios
@@ -65,7 +66,11 @@ struct Product: Sendable {
 
   /// The file of a path, of a name, or of the last part of a name; nil if there is none.
   func path(ofScenario reference: String) -> String? {
-    let candidates = [reference, "\(folder)/\(reference)", "\(folder)/\(reference).json5"]
+    let isOfState: Bool = reference.isPath(within: StateFolder.usualName)
+    let candidates = [
+      isOfState ? StateFolder.path(seenAs: reference) : reference, reference,
+      "\(folder)/\(reference)", "\(folder)/\(reference).json5",
+    ]
     if let path = candidates.first(where: ScenarioFile.isFile) { return path }
     guard !ScenarioFile.isFolder(reference) else { return nil }
     return scenarioNames.first { $0.split(separator: "/").last.map(String.init) == reference }

@@ -1,12 +1,10 @@
-import Synchronization
-
 /// The values from a user's `.env` files, secret files and shell that no output may show.
 ///
 /// Some are known before a run, and others are learned during it, from the files that its programs open. All copies of
 /// the value that `learning()` returns share what it learns, so each part of a run may keep a copy of its own. What a
 /// run has learned never reaches another run, whose output would then depend on the order of the runs.
 package struct Secrets: Hashable, Sendable {
-  fileprivate struct Patterns: Hashable, Sendable {
+  struct Patterns: Hashable, Sendable {
     /// The secrets, in the order in which they were added.
     var texts: [String] = []
     /// One pattern for each secret, without the Base64 forms.
@@ -15,10 +13,13 @@ package struct Secrets: Hashable, Sendable {
     var byFirstByte: [[SecretPattern]] = []
   }
 
-  private final class Shared: Sendable {
-    let patterns: Mutex<Patterns>
+  /// The secrets of one run, which only its thread changes.
+  ///
+  /// It is not private, since a private type's description has an address, and the cache's keys describe `Secrets`.
+  final class Shared: @unchecked Sendable {
+    var patterns: Patterns
 
-    init(_ patterns: Patterns) { self.patterns = Mutex(patterns) }
+    init(_ patterns: Patterns) { self.patterns = patterns }
   }
 
   private var known: Patterns = Patterns()
@@ -38,10 +39,10 @@ package struct Secrets: Hashable, Sendable {
   /// Whether a secret is a short word or number, which also occurs by chance.
   package static func isWord(_ text: String) -> Bool { SecretPattern(text).isWord }
 
-  private var patterns: Patterns { shared?.patterns.withLock { $0 } ?? known }
+  private var patterns: Patterns { shared?.patterns ?? known }
 
   package var isEmpty: Bool {
-    shared?.patterns.withLock { $0.texts.isEmpty } ?? known.texts.isEmpty
+    patterns.texts.isEmpty
   }
 
   /// Returns the secrets of a new run, which has learned nothing yet.
@@ -53,13 +54,13 @@ package struct Secrets: Hashable, Sendable {
 
   /// The secrets that were not known before the run, in the order in which it has learned them.
   package var learned: ArraySlice<String> {
-    shared?.patterns.withLock { $0.texts.dropFirst(known.texts.count) } ?? []
+    patterns.texts.dropFirst(known.texts.count)
   }
 
   /// Adds secrets to this value and to all its copies.
   package func learn(_ texts: some Collection<String>) {
     guard let shared else { preconditionFailure("only a run learns secrets") }
-    if !texts.isEmpty { shared.patterns.withLock { $0.add(texts) } }
+    if !texts.isEmpty { shared.patterns.add(texts) }
   }
 
   /// A copy that does not mask short words such as `test` or `1234`, which also occur in Orrery's own sentences and in

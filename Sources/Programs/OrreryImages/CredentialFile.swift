@@ -8,7 +8,7 @@ import OrreryPlatform
 package enum CredentialFile {
   /// A file such as `.env`.
   case variables
-  /// A file whose name says that all of it is secret, such as `credentials` or `api-token.txt`.
+  /// A file whose name speaks of secrets, such as `credentials` or `api-token.txt`.
   case secret
   /// The settings of a tool, which lie in a hidden file or folder, as `.netrc` and `.git/config` do.
   case hiddenSettings
@@ -18,13 +18,23 @@ package enum CredentialFile {
   /// How much of a file is read.
   package static let mostBytes: Int = SecretValues.mostBytes
 
-  /// The endings of settings and keys; source code is not searched, since `token = next()` is no secret.
+  /// More values than this make a file a list of words or the data of a test, and masking them all would be slow.
+  private static let mostGuesses: Int = 50
+  /// The endings of source code and templates, which are not searched, since `token = next()` is no secret.
+  private static let code: Set<Substring> = [
+    "py", "pyc", "pyi", "js", "cjs", "mjs", "jsx", "ts", "tsx", "map", "go", "rs", "rb", "erb",
+    "java", "class", "jar", "kt", "scala",
+    "php", "c", "h", "cc", "cpp", "cs", "swift", "ex", "exs", "erl", "pl", "pm", "lua", "so", "sql",
+    "html", "md", "rst",
+  ]
+  /// The endings of settings and keys.
   private static let formats: Set<Substring> = [
     "json", "yml", "yaml", "toml", "ini", "cfg", "cnf", "conf", "config", "properties", "xml", "sh",
     "tfvars", "vars", "txt", "key", "pem",
   ]
   private static let secretWords: [String] = [
-    "SECRET", "SECRETS", "CREDENTIAL", "CREDENTIALS", "CREDS", "PASSWORD", "TOKEN", "APIKEY",
+    "SECRET", "SECRETS", "CREDENTIAL", "CREDENTIALS", "CREDS", "PASSWORD", "PASSWORDS", "TOKEN",
+    "APIKEY", "NETRC", "PGPASS",
   ]
   private static let secretFolders: [Substring] = ["secrets", ".secrets"]
   private static let packageFolders: [Substring] = [
@@ -42,28 +52,30 @@ package enum CredentialFile {
   package init?(at path: String, workspace: String?) {
     let parts: [Substring] = path.utf8.split(separator: UInt8(ascii: "/")).map(Substring.init)
     guard let name = parts.last else { return nil }
+    let pieces: [Substring] = name.utf8.split(separator: UInt8(ascii: ".")).map(Substring.init)
+    let ending: Substring? = pieces.dropFirst().last
     if ComposeVariables.isFile(named: name) {
       self = .variables
       return
     }
-    let pieces: [Substring] = name.utf8.split(separator: UInt8(ascii: ".")).map(Substring.init)
-    let format: Substring? = pieces.dropFirst().last
-    guard let stem = pieces.first, format.map(Self.formats.contains) ?? true,
+    guard ending.map(Self.code.contains) != true,
       !parts.contains(where: Self.packageFolders.contains),
       !Self.systemFolders.contains(where: path.isPath)
     else { return nil }
-    let words: [String] = SecretName.words(of: stem)
+    let words: [String] = SecretName.words(of: name)
     let folders: ArraySlice<Substring> = parts.dropLast().suffix(Self.hiddenDepth)
-    let isNamed: Bool =
-      words.last.map(Self.secretWords.contains) == true || words.suffix(2) == ["API", "KEY"]
+    let hasFormat: Bool = ending.map(Self.formats.contains) == true
+    if words.contains(where: Self.secretWords.contains) || words.contains(["API", "KEY"])
       || folders.last.map(Self.secretFolders.contains) == true
-    if isNamed, format != "sh" {
-      self = .secret
-    } else if (folders + [name]).contains(where: { $0.hasPrefix(".") }) || stem.hasSuffix("netrc") {
-      self = .hiddenSettings
-    } else if format != nil && workspace.map(path.isPath) == true
-      || words.contains(where: Self.secretWords.contains)
     {
+      self = .secret
+    } else if pieces.first == "env" {
+      self = .variables
+    } else if name.hasPrefix(".")
+      || (hasFormat || ending == nil) && folders.contains(where: { $0.hasPrefix(".") })
+    {
+      self = .hiddenSettings
+    } else if hasFormat, workspace.map(path.isPath) == true {
       self = .settings
     } else {
       return nil
@@ -74,25 +86,45 @@ package enum CredentialFile {
   package func secrets(in bytes: [UInt8], named name: Substring) -> [String] {
     let text: String = TextEncoding.text(of: bytes)
     guard !text.utf8.contains(0) else { return [] }
-    let found: [String]
+    let named: [NamedSecret] = NamedSecret.all(inSettings: text)
+    var found: [String] = named.map(\.value)
     switch self {
     case .variables:
+      // Loaders differ in whether they expand references, so both forms count.
       var variables: ComposeVariables = ComposeVariables()
-      found = variables.read(text: text).flatMap {
+      found += variables.read(text: text).flatMap {
         SecretValues.of($0.text, named: $0.name, includingLong: false)
       }
     case .secret:
-      found = SecretValues.of(text: text) + NamedSecret.all(inSettings: text).map(\.value)
-    case .hiddenSettings:
-      let values: [String] = NamedSecret.all(inSettings: text).map(\.value)
       found =
-        values + values.compactMap(Self.password(inBasic:)) + Self.positional(in: text, named: name)
+        Self.few(found) + Self.few(Self.unnamed(in: text)) + Self.positional(in: text, named: name)
+    case .hiddenSettings: found += found.compactMap(Self.password(inBasic:))
     case .settings:
-      found =
-        NamedSecret.all(inSettings: text).filter { $0.confidence == .certain }.map(\.value).filter(
-          SecretName.looksRandom)
+      found = Self.few(
+        named.filter {
+          $0.confidence == .certain
+            ? SecretName.looksRandom($0.value) : !SecretValues.tokens(in: $0.value).isEmpty
+        }
+        .map(\.value))
     }
     return (found + Self.privateKey(in: text, named: name)).filter(SecretValues.canBeSecret)
+  }
+
+  private static func few(_ values: [String]) -> [String] {
+    Set(values).count > mostGuesses ? [] : values
+  }
+
+  /// The only word of a file, or else those of its values that look random, whatever their names.
+  private static func unnamed(in text: String) -> [String] {
+    let words: [Substring] = text.split(whereSeparator: \.isWhitespace)
+    if words.count == 1, !words[0].hasPrefix("{") { return [String(words[0])] }
+    return text.split(whereSeparator: \.isNewline).flatMap { (line: Substring) -> [String] in
+      let value: Substring = line.split(maxSplits: 1, whereSeparator: "=:".contains).last ?? ""
+      return value.split(whereSeparator: " \t,\"'".contains).map(String.init)
+    }.filter {
+      SecretName.possible.admits($0) && $0.contains(where: \.isNumber)
+        && $0.contains(where: \.isLetter)
+    }
   }
 
   /// The password in the Base64 of `user:password`, as Git and Docker store a login.
@@ -112,7 +144,7 @@ package enum CredentialFile {
         SecretValues.trimmed($0.1, of: "\"")
       }
     }
-    guard name == ".pgpass" else { return [] }
+    guard name.contains("pgpass") else { return [] }
     // The fields are the host, the port, the database, the user and the password.
     return text.split(whereSeparator: \.isNewline).compactMap {
       $0.split(separator: ":", maxSplits: 4).dropFirst(4).first?.replacing(/\\(.)/) { $0.1 }

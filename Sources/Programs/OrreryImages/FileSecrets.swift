@@ -17,21 +17,33 @@ package struct FileSecrets {
       return nil
     }
     var counts: [String: Int] = [:]
-    for secret in NamedSecret.all(inSettings: TextEncoding.text(of: Array(data))) {
-      // In a list or a mapping on one line, the value ends before the line does.
-      let forms: [String] = [secret.value, String(secret.value.prefix { !",]}'".contains($0) })]
+    let text: String = TextEncoding.text(of: Array(data))
+    for secret in NamedSecret.all(inSettings: text) + Self.separatedFromNames(in: text)
+    where isWanted(secret.value) && !values.contains(secret.value) {
       let name: String = SecretName.words(of: secret.name).joined(separator: "_")
-      for value in forms
-      where SecretValues.canBeSecret(value) && isWanted(value) && !values.contains(value) {
-        counts[name, default: 0] += 1
-        let number: String = counts[name] == 1 ? "" : "_\(counts[name] ?? 0)"
-        entries.append(("\(Self.opening)\(name)\(number)}", value))
-      }
+      let count: Int = (counts[name] ?? 0) + 1
+      counts[name] = count
+      entries.append(("\(Self.opening)\(name)\(count == 1 ? "" : "_\(count)")}", secret.value))
     }
     entries.sort { ($0.value.utf8.count, $0.reference) > ($1.value.utf8.count, $1.reference) }
   }
 
   package var values: [String] { entries.map(\.value) }
+
+  /// The secrets that are a word of their own: after an option, on the next line, or behind an anchor or an alias.
+  private static func separatedFromNames(in text: String) -> [NamedSecret] {
+    let all: [String] = text.split { $0.isWhitespace || ",[]\"'".contains($0) }.map(String.init)
+      .filter { !["-", ">", ">-", "|", "|-"].contains($0) }
+    let anchors: [String: String] = Dictionary(
+      zip(all, all.dropFirst()).filter { $0.0.hasPrefix("&") }.map {
+        ("*" + $0.0.dropFirst(), $0.1)
+      }
+    ) { $1 }
+    let words: [String] = all.filter { !$0.hasPrefix("&") }.map { anchors[$0] ?? $0 }
+    return zip(words, words.dropFirst()).flatMap { (name: String, value: String) -> [NamedSecret] in
+      name.hasSuffix(":") || name.hasPrefix("-") ? NamedSecret.secrets(value, named: name) : []
+    }
+  }
 
   /// Returns a text with references in place of the secrets.
   package func concealing(_ text: String) -> String {

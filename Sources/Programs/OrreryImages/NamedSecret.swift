@@ -9,7 +9,7 @@ package struct NamedSecret: Hashable, Sendable {
   private enum Extent { case line, shellWord }
 
   /// What begins a reference to a value, as in `${TOKEN}`, `{{ token }}` and `<%= token %>`.
-  private static let referenceSigns: [String] = ["$", "{", "<", "%(", "`"]
+  private static let referenceSigns: [String] = ["${", "$(", "{{", "<", "%(", "`"]
   /// What precedes the secret in the header `Authorization`.
   private static let schemes: [String] = ["basic ", "bearer ", "token "]
 
@@ -34,13 +34,16 @@ package struct NamedSecret: Hashable, Sendable {
         return assignments(in: word[...], upTo: .shellWord) + passwords(in: word, named: "URL")
           + zip(inner, inner.dropFirst()).flatMap(secrets(ofOption:followedBy:))
       }
+      // The parameters in the name of a test, as in `t.py::test_login[password=x]`, are its data.
+      guard !word.contains(/^[^=]*::/) else { return [] }
       let name: Substring = word.prefix { !"=:".contains($0) && !$0.isWhitespace }
       let rest: Substring = word.dropFirst(name.count)
       let own: [NamedSecret] =
         if rest.hasPrefix("=") {
           all(in: String(rest.dropFirst()), named: String(name))
         } else if rest.hasPrefix(": ") {
-          all(in: String(rest.dropFirst(2)), named: String(name))
+          // This is a header, or else a sentence such as the name of a test.
+          secrets(String(rest.dropFirst(2)), named: String(name)).filter(\.isUnlikeWords)
         } else {
           all(in: word, named: "URL")
         }
@@ -63,21 +66,31 @@ package struct NamedSecret: Hashable, Sendable {
       !word.hasPrefix("-"), !word.hasPrefix("."),
       access(String(word.prefix { $0 != ":" }), F_OK) != 0
     else { return [] }
-    return secrets(word, named: option)
+    return secrets(word, named: option).filter(\.isUnlikeWords)
   }
 
-  private static func secrets(_ written: String, named name: String) -> [NamedSecret] {
+  private var isUnlikeWords: Bool {
+    SecretName.looksRandom(value) || value.contains(where: \.isNumber) && !value.contains(" ")
+  }
+
+  static func secrets(_ written: String, named name: String) -> [NamedSecret] {
     guard let confidence = SecretName(name) else { return [] }
     let scheme: String = schemes.first(where: written.lowercased().hasPrefix) ?? ""
     let value: String = String(written.dropFirst(scheme.count))
-    let isReference: Bool = referenceSigns.contains(where: value.hasPrefix) && !isHash(value)
-    guard !isReference, SecretValues.canBeSecret(value), confidence.admits(value) else { return [] }
+    // The default in `${PASSWORD:-VALUE}` is written in the file all the same.
+    if value.hasPrefix("${"), let fallback = value.wholeMatch(of: /\$\{\w+:?-(.+)\}/)?.1 {
+      return secrets(String(fallback), named: name)
+    }
+    guard !isReference(value), SecretValues.canBeSecret(value), confidence.admits(value) else {
+      return []
+    }
     return [NamedSecret(name: name, value: value, confidence: confidence)]
   }
 
-  /// Whether a value begins with a dollar sign that no shell would expand, as that of `$2b$12$…` does.
-  private static func isHash(_ value: String) -> Bool {
-    value.hasPrefix("$") && value.dropFirst().first?.isNumber == true && value.count > 2
+  /// A password may begin with a dollar sign too, but then hardly looks like the name of a variable.
+  private static func isReference(_ value: String) -> Bool {
+    referenceSigns.contains(where: value.hasPrefix)
+      || value.hasPrefix("$") && value.wholeMatch(of: /\$([A-Z0-9_]+|[a-z_]+)/) != nil
   }
 
   private static func passwords(in text: String, named name: String) -> [NamedSecret] {
@@ -97,13 +110,23 @@ package struct NamedSecret: Hashable, Sendable {
       guard SecretName(name) != nil else { return [] }
       var rest: Substring.UTF8View = bytes[sign...].dropFirst()
       let isHeader: Bool = bytes[sign] == UInt8(ascii: ":")
-      // In a command, `NAME= word` sets nothing, and `file.py::test_token:x` is the name of a test.
-      guard extent == .line || !isHeader || rest.first == UInt8(ascii: " ") else { return [] }
+      // `test_auth.py::test_x` is the name of a test, and `auth:8080` an address.
+      let isSpaced: Bool = rest.first == UInt8(ascii: " ") || rest.first == UInt8(ascii: "\t")
+      guard !isHeader || isSpaced || bytes[..<sign].last == UInt8(ascii: "\"") else { return [] }
+      // In a command, `NAME= word` sets nothing.
       if extent == .line || isHeader { rest = rest.drop(while: " \t".utf8.contains) }
       if bytes[sign] == UInt8(ascii: ">") { rest = rest.prefix { $0 != UInt8(ascii: "<") } }
       let start: String = String(decoding: rest.prefix(8), as: UTF8.self).lowercased()
       rest = rest.dropFirst(schemes.first(where: start.hasPrefix)?.count ?? 0)
-      return secrets(value(beginning: rest, upTo: extent), named: name)
+      let whole: String = value(beginning: rest, upTo: extent)
+      guard extent == .line else {
+        return secrets(whole, named: name).filter { !isHeader || $0.isUnlikeWords }
+      }
+      // In a connection string, or in a list or mapping on one line, the value ends before the line does.
+      let isQuoted: Bool = rest.first.map("\"'".utf8.contains) == true
+      let part: String = isQuoted ? whole : String(whole.prefix { !";&,]}'".contains($0) })
+      return secrets(whole, named: name)
+        + (part == whole ? [] : secrets(part, named: name).filter(\.isUnlikeWords))
     }
   }
 

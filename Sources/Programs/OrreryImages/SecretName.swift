@@ -19,6 +19,8 @@ enum SecretName {
   ]
   /// A name that ends in one of these says where a secret is.
   private static let places: [String] = ["FILE", "PATH", "DIR", "URL", "URI"]
+  /// A name that begins with one of these is a limit or a switch, as `--no-password` is.
+  private static let switches: [String] = ["MAX", "NO", "SKIP"]
   /// A shorter value is taken for a keyword, such as `basic`.
   private static let shortestRandom: Int = 8
   /// From this length on, a value of lower-case letters alone is no keyword either.
@@ -27,13 +29,14 @@ enum SecretName {
   /// Returns nil if the name does not suggest a secret.
   init?(_ name: some StringProtocol) {
     let words: [String] = Self.words(of: name)
-    guard let last = words.last, words != ["PWD"], words[0] != "MAX", !Self.places.contains(last),
+    guard let last = words.last, words != ["PWD"], !Self.switches.contains(words[0]),
+      !Self.places.contains(last),
       !SecretValues.settingWords.contains(last[...])
     else { return nil }
     let isMark = { (word: String) -> Bool in
       Self.abbreviations.contains(word) || Self.endings.contains(where: word.hasSuffix)
     }
-    if isMark(last)
+    if isMark(last) && words != ["PASS"]
       || last == "KEY" && words.dropLast().suffix(1).contains(where: Self.kindsOfKeys.contains)
     {
       self = .certain
@@ -45,7 +48,12 @@ enum SecretName {
   }
 
   /// Whether a value under such a name is a secret.
-  func admits(_ value: String) -> Bool { self == .certain || Self.looksRandom(value) }
+  func admits(_ value: String) -> Bool {
+    guard self != .certain, SecretValues.tokens(in: value).isEmpty else { return true }
+    // `ldap.Backend2` and `created_at2` are names in a program.
+    return Self.looksRandom(value) && !value.contains(".")
+      && (!value.contains("_") || value.contains(where: \.isUppercase))
+  }
 
   /// Whether a value looks chosen to be hard to guess, and not like a keyword, a sentence or a path.
   static func looksRandom(_ value: String) -> Bool {

@@ -44,8 +44,13 @@ package struct SecretVariable: Hashable, Sendable {
     }
     for name in names { add(variable: name, UserEnvironment.value(of: name) ?? "", of: nil) }
     for (file, name, value) in variables(ofFilesIn: folder) { add(variable: name, value, of: file) }
-    for secret in NamedSecret.all(inCommand: command)
-    where !found.contains(where: { $0.value == secret.value }) {
+    for secret in NamedSecret.all(inCommand: command) {
+      // A variable that has the value, or a long part of it, names it better.
+      let isNamed: Bool = found.contains {
+        $0.value == secret.value
+          || $0.value.utf8.count >= SecretValues.long && secret.value.utf8.contains($0.value.utf8)
+      }
+      guard !isNamed else { continue }
       let name: String = String(secret.name.drop { !$0.isLetter })
       add(secret.value, like: name.uppercased(), from: "\(name) of your command")
       found[found.count - 1].isOfCommand = true

@@ -109,7 +109,7 @@ import Testing
     let before = try workbench.read("bad.edn")
     let result = try workbench.orrery(line)
     #expect(result.code == 64)
-    #expect(result.errors.contains("it is also an input of this command"))
+    #expect(result.errors.contains("will not write"))
     #expect(try workbench.read("bad.edn") == before)
   }
 

@@ -43,6 +43,7 @@ import Testing
   func `an output replaces only an empty file, or one of its own kind`(command: String) throws {
     for text in [
       try workbench.read("s.json5"), "<?xml version=\"1.0\"?>\n<project/>\n", "{}\n", "notes",
+      "<!doctype html>\n<p>Mine", "<svg/>",
     ] {
       try workbench.write(text, to: "mine")
       let result = try workbench.orrery("\(command) mine")
@@ -54,7 +55,19 @@ import Testing
     #expect(try !workbench.read("mine").isEmpty)
   }
 
+  @Test func `a written scenario is replaced until it is edited`() throws {
+    for rate in [1, 2] {
+      #expect(
+        try workbench.orrery("maelstrom test -w echo --bin node --rate \(rate) -o m.json5").code
+          == 0)
+    }
+    try workbench.edit("m.json5", "orrery: 1", "orrery:  1")
+    #expect(try workbench.orrery("maelstrom test -w echo --bin node -o m.json5").code == 64)
+  }
+
   @Test func `a study and a folder of results replace no file of another kind`() throws {
+    try FileManager.default.createDirectory(
+      at: workbench.folder.appending(path: "parts"), withIntermediateDirectories: false)
     for name in ["mine", "parts/part-1.jsonl", "report.html"] {
       try workbench.write("notes", to: name)
     }
@@ -74,10 +87,9 @@ import Testing
     let undeclared = CommandTable.orrery.visibleCommands.flatMap(\.options).filter {
       $0.placeholder == "FILE" && $0.outputKind == nil
     }
-    // `maelstrom --output` compares the file with the scenario that it has made.
     #expect(
       undeclared.map(\.name).sorted() == [
-        "baseline", "baseline", "baseline", "bin", "output", "script",
+        "baseline", "baseline", "baseline", "bin", "script",
       ])
   }
 

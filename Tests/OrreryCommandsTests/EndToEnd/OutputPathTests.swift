@@ -17,16 +17,16 @@ import Testing
 
   @Test(arguments: [true, false])
   func `a chain of links leads to its target`(targetExists: Bool) throws {
-    if targetExists { try workbench.write("old", to: "target.xml") }
+    if targetExists { try workbench.write("<testsuites/>", to: "target.xml") }
     try #require(symlink("../target.xml", path("traces/inner")) == 0)
     try #require(symlink("traces/inner", path("outer")) == 0)
     #expect(try workbench.orrery("\(Self.fuzz) outer").code == 0)
     #expect(kind(of: "outer") == S_IFLNK && kind(of: "traces/inner") == S_IFLNK)
-    #expect(try workbench.read("target.xml").contains("<testsuite"))
+    #expect(try workbench.read("target.xml").contains("<testcase"))
   }
 
   @Test func `every name of a file gets the new text`() throws {
-    try workbench.write(String(repeating: "old", count: 100_000), to: "one")
+    try workbench.write(String(repeating: "<testsuites/>", count: 30_000), to: "one")
     try #require(link(path("one"), path("two")) == 0)
     #expect(try workbench.orrery("\(Self.fuzz) one").code == 0)
     #expect(try workbench.read("two").hasSuffix("</testsuites>\n"))

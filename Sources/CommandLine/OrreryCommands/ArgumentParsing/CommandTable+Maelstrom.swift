@@ -20,8 +20,8 @@ extension CommandSpecification {
       .value(.runs, "N", .integer(1 ... .max), help: "Run a campaign of this many seeds."),
       .value(
         .jobs, "N", .integer(1...256), help: "Number of worker processes (default: one per core)."),
-      .value(
-        .output, letter: "o", "FILE", .text,
+      .output(
+        .output, letter: "o", .scenario,
         help: "Only write the test as a scenario; - for stdout."),
       .flag(.realTime, help: "Run the nodes in real time, without supervision or replay."),
       .everyProperty, .everyRow,

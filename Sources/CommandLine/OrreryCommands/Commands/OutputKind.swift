@@ -1,3 +1,4 @@
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 import Terminal
@@ -10,22 +11,37 @@ import Terminal
 enum OutputKind: String {
   case junit = "a JUnit report"
   case sarif = "a SARIF report"
-  case page = "an HTML page"
-  case picture = "an SVG picture"
+  case page = "an HTML report of Orrery"
+  case picture = "an SVG picture of Orrery"
   case coverage = "an LCOV tracefile"
   case capture = "a packet capture"
   case results = "a results file"
   case capsule = "a capsule"
   case script = "a script of orrery study"
-  /// People edit these, so none is replaced by another.
-  case scenario = "this scenario"
+  /// People edit these, so only one that is still as `sealed` has returned it is replaced.
+  case scenario = "an unedited scenario of this command"
 
   /// How much of a file is read to tell its kind; the header of a campaign may name a thousand scenarios.
   private static let mostBytes: Int = 1 << 20
+  /// The security policy of Orrery's HTML pages, which tells them from those that people write.
+  static let markOfPages: String =
+    "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'"
+  /// The backgrounds of Orrery's pictures, which do the same for those.
+  private static let marksOfPictures: [String] = [
+    #"<rect width="100%" height="100%" "#, #"style="background: #fff" class="chart""#,
+  ]
   /// The first bytes of pcap in microseconds and in nanoseconds, and of pcapng.
   private static let captureMarks: [[UInt8]] = [
     [0xa1, 0xb2, 0xc3, 0xd4], [0xa1, 0xb2, 0x3c, 0x4d], [0x0a, 0x0d, 0x0d, 0x0a],
   ]
+
+  private static let seal: String =
+    "// Once you edit this file, Orrery will not replace it. Checksum: "
+
+  /// Returns the text of a scenario with a last line that shows whether it has been edited.
+  static func sealed(_ text: String) -> String {
+    "\(text)\(seal)\(Digest(of: Array(text.utf8)).description.prefix(8))\n"
+  }
 
   /// Refuses a path at which an output of this kind would destroy something.
   ///
@@ -59,8 +75,8 @@ enum OutputKind: String {
     let has = { (part: String) -> Bool in text.utf8.contains(part.utf8) }
     return switch self {
     case .junit: Self.root(ofMarkup: text).hasPrefix("testsuite")
-    case .page: Self.root(ofMarkup: text) == "html"
-    case .picture: Self.root(ofMarkup: text) == "svg"
+    case .page: Self.root(ofMarkup: text) == "html" && has(Self.markOfPages)
+    case .picture: Self.root(ofMarkup: text) == "svg" && Self.marksOfPictures.contains(where: has)
     case .sarif: text.hasPrefix("{") && text.contains(/"\$schema"\s*:\s*"[^"]*sarif/)
     case .coverage: text.hasPrefix("SF:") || text.hasPrefix("TN:")
     case .capture:
@@ -68,7 +84,10 @@ enum OutputKind: String {
     case .results: ResultsFile.isBeginning(String(text.prefix { !$0.isNewline }))
     case .capsule: has("orrery") && text.contains(/\n\s*"?capsule"?\s*:\s*\{/)
     case .script: text.hasPrefix("# \(Program.name) study ")
-    case .scenario: false
+    case .scenario:
+      text
+        == Self.sealed(
+          String(text.prefix(upTo: text.firstRange(of: Self.seal)?.lowerBound ?? text.endIndex)))
     }
   }
 

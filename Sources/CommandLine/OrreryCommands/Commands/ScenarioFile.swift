@@ -1,6 +1,7 @@
 import Terminal
 import Determinism
 import OrreryImport
+import OrreryLinux
 import OrreryPlatform
 import Text
 import Exploration
@@ -111,7 +112,12 @@ struct ScenarioFile {
     let placed: [FaultPlan.Entry]? = simulation?.placedFaults(seed: seed)
     let draft = try system.variants(of: scenario).scenario(for: seed)
       .draft(for: seed, placed: placed)
-    return folderOfServers.map(draft.finding(filesIn:)) ?? draft
+    // A capsule may be stored anywhere, and would take "." for its own folder.
+    let isOfState: Bool =
+      folderOfServers == "."
+      && scenario.system.options?.value[["folder"]]?.scalar?.hasSuffix("../..") == true
+    return (isOfState ? StateFolder.wayToProject : folderOfServers).map(draft.finding(filesIn:))
+      ?? draft
   }
 
   /// A run with all that its story needs; says on stderr if a message hides a field, or a record does not read back.

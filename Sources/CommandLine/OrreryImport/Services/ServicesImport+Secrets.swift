@@ -1,6 +1,6 @@
-import OrreryCapture
 import OrreryImages
 import OrreryLinux
+import OrreryServers
 import Scenarios
 package import Text
 
@@ -12,7 +12,7 @@ extension ServicesImport {
 
   /// The part of a scenario that the import has made, with references in place of the secrets of the user's file.
   package var scenarioWithoutSecrets: JSON5Value {
-    guard let sourceFile, let secrets = FileSecrets(at: sourceFile, where: { !Secrets.isWord($0) })
+    guard let sourceFile, let secrets = FileSecrets(at: sourceFile)
     else { return scenario }
     let places: [[String]] =
       [["clients", "env"]]

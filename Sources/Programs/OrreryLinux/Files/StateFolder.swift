@@ -8,6 +8,8 @@ package struct StateFolder {
   package static let usualName: String = ".orrery"
   /// The folder in it with the files that tests use, such as their builds.
   package static let tests: String = "test"
+  /// The project's folder, as the scenarios there and their capsules spell it.
+  package static let wayToProject: String = "\(usualName)/\(tests)/../.."
   private static let variable: String = "ORRERY_STATE_DIR"
 
   /// The absolute path, without links; the folder may not exist yet.
@@ -45,6 +47,18 @@ package struct StateFolder {
     precondition(seen.isPath(within: usualName), "only the state folder is seen at another path")
     let state: StateFolder = StateFolder(of: workspace)
     return state.isUsual && workspace == "." ? seen : state.real + seen.dropFirst(usualName.count)
+  }
+
+  /// Returns the folder that a path means if it leads back out of the state, which Linux would leave by another way
+  /// if that lies elsewhere; any other path is returned as it is.
+  package static func project(behind path: String) -> String {
+    let state: StateFolder = current
+    if !state.isUsual, [wayToProject, "\(state.real)/\(tests)/../.."].contains(path) { return "." }
+    guard path.hasSuffix("/" + wayToProject),
+      case let project = String(path.dropLast(wayToProject.count)),
+      MachinePath.isFolder(path), !StateFolder(of: project).isUsual
+    else { return path }
+    return project
   }
 
   /// The names by which a search of the current folder can leave out the state.

@@ -27,9 +27,8 @@ extension ServerOptions {
   }
 
   /// Reads the files of `variables` and of each `env_file`; errors stand at `place`, and quote nothing of them.
-  mutating func readVariables(at place: StrictValue, knowing known: [String]) throws(ScenarioError)
-  {
-    var secrets: [String] = known
+  mutating func readVariables(at place: StrictValue) throws(ScenarioError) {
+    var secrets: [String] = try revealSecrets(at: place)
     for index in programs.indices {
       let program: ServerProgram = programs[index]
       var variables = ComposeVariables(
@@ -78,7 +77,7 @@ extension ServerOptions {
   private func otherSecrets(at place: StrictValue) throws(ScenarioError) -> [String] {
     let folders: [String] = [plan.folder] + programs.compactMap(\.layout.workspace)
     var found: [String] = folders.flatMap(SecretVariable.secrets(ofFilesIn:))
-    found += programs.flatMap { $0.writtenSecrets + $0.substitution.secretsOfCommand }
+    found += programs.flatMap { $0.writtenSecrets }
     found += ComposeVariables(inheriting: programs.flatMap { $0.inherited ?? [] }).namedSecrets
     for program in programs where program.layout.workspace != nil {
       found += ComposeVariables(inheriting: program.inherited ?? []).tokens
@@ -98,14 +97,15 @@ extension ServerOptions {
 }
 
 extension ServerProgram {
-  /// The secrets that the scenario itself has, as one that comes from a Compose file does.
+  /// The secrets that come from a Compose file or a test command, and any other that the scenario has in `env`.
   ///
   /// A short word such as `postgres` is a throwaway password there, and masking it would only garble the logs.
   fileprivate var writtenSecrets: [String] {
+    let expanded = { (text: String) -> String in variables?.expanding(text[...]) ?? text }
     let found: [NamedSecret] =
-      environment.flatMap { NamedSecret.all(in: $0.text, named: $0.name) }
-      + (isLikeContainer ? commands.flatMap(NamedSecret.all(inCommand:)) : [])
-    return found.map(\.value).filter { !Secrets.isWord($0) }
+      environment.flatMap { NamedSecret.all(in: expanded($0.text), named: $0.name) }
+      + (isLikeContainer ? commands.flatMap { NamedSecret.all(inCommand: $0.map(expanded)) } : [])
+    return (found.map(\.value) + substitution.secretsOfCommand).filter { !Secrets.isWord($0) }
   }
 
   /// The texts that may refer to variables.

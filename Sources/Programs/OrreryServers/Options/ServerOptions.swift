@@ -1,5 +1,6 @@
 import Determinism
 import OrreryDrivers
+import OrreryLinux
 import OrreryTCP
 import ProtocolKit
 import Scenarios
@@ -90,7 +91,6 @@ struct ServerOptions: Sendable {
     self = read
     planNodes()
     findFolder(named: folder, beside: scenario.fileName)
-    let revealed: [String] = try revealSecrets(at: options)
     if let value = scenario.clients.values(of: "workspace").first { try addWorkspace(value) }
     // A variable or a field of a request may have that name too.
     if scenario.clients.value[["substitute"]] != nil {
@@ -101,7 +101,7 @@ struct ServerOptions: Sendable {
     addNamesAndPorts()
     try addMocks(at: options)
     try planSharing(at: options)
-    try readVariables(at: options, knowing: revealed)
+    try readVariables(at: options)
     survey = SuiteSurvey(of: scenario, under: self)
   }
 
@@ -151,8 +151,7 @@ struct ServerOptions: Sendable {
       }
       return programs
     }
-    variableFiles = try section.optional("variables")?.words()
-    secretSource = try section.optional("secrets_from")?.text()
+    try read(sourcesOfVariables: &section)
     hostnames = try section.optional("hostnames")?.hostnames(in: cluster) ?? []
     plan.hostnames = hostnames.map(\.planned)
     date = try section.optional("date", otherwise: date.time.day)?.startDate() ?? date
@@ -174,6 +173,11 @@ struct ServerOptions: Sendable {
     if let value = section.optional("severity") { severity = try WarningLevels(value) }
     variations = try section.optional("variations")?.object(VariationOptions.init)
     try read(supervision: &section)
+  }
+
+  private mutating func read(sourcesOfVariables section: inout StrictObject) throws(ScenarioError) {
+    variableFiles = try section.optional("variables")?.words()
+    secretSource = try section.optional("secrets_from")?.text()
   }
 
   private mutating func read(supervision section: inout StrictObject) throws(ScenarioError) {
@@ -279,7 +283,7 @@ struct ServerOptions: Sendable {
     }
     let plans: [HostPlan] = (named + [home, ""]).map { candidate in
       var plan: HostPlan = plan
-      plan.folder = candidate.isEmpty ? "." : candidate
+      plan.folder = candidate.isEmpty ? "." : StateFolder.project(behind: candidate)
       return plan
     }.filter { $0.hasFolder }
     let counts: [Int] = plans.map { words.count(where: $0.hasFile) }

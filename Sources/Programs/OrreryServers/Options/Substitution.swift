@@ -1,5 +1,5 @@
 import OrreryCapture
-import OrreryImages
+package import OrreryImages
 import OrreryLinux
 import Supervisor
 import Text
@@ -42,7 +42,7 @@ extension ServerOptions {
     guard let path = secretSource else { return [] }
     guard
       let secrets = FileSecrets(
-        at: path.hasPrefix("/") ? path : "\(plan.folder)/\(path)", where: { !Secrets.isWord($0) })
+        at: path.hasPrefix("/") ? path : "\(plan.folder)/\(path)")
     else {
       throw place.failure(
         "cannot read the secrets in \(path)", hint: "it is sought in \(plan.folder)")
@@ -62,7 +62,8 @@ extension ServerOptions {
       }
       programs[index] = program
     }
-    return secrets.values
+    let texts: [String] = programs.flatMap { $0.commands.joined() + $0.environment.map(\.text) }
+    return secrets.values.filter { value in texts.contains { $0.utf8.contains(value.utf8) } }
   }
 
   /// Looks up the values in the user's shell, and else in files such as `.env` of the workspace, which must be known.
@@ -86,4 +87,9 @@ extension ServerOptions {
     }
     programs[programs.count - 1].substitution = Substitution(variables: variables)
   }
+}
+
+extension FileSecrets {
+  /// Leaves out short words such as `postgres`, which are throwaway passwords there and occur all over a scenario.
+  package init?(at path: String) { self.init(at: path) { !Secrets.isWord($0) } }
 }

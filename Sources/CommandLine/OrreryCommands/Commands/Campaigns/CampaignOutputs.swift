@@ -23,7 +23,10 @@ struct CampaignOutputs {
   /// Refuses every path to which a report cannot or may not be written, before any report is written.
   func prepare() throws(CommandFailure) {
     _ = try KeptFindings()
-    if let summaryPath { try FileClaims.claim(summaryPath, as: Self.summaryRole) }
+    if let summaryPath {
+      try FileClaims.claim(summaryPath, as: Self.summaryRole)
+      StandardOutput.postponeFailure()
+    }
     let reports: [(option: OptionName<String>, path: String?)] = [
       (.junit, paths.junit), (.sarif, paths.sarif), (.page, paths.page), (.lcov, paths.lcov),
     ]
@@ -32,33 +35,37 @@ struct CampaignOutputs {
 
   /// Writes the reports that were asked for around `printing`, which prints the summary and the stories.
   ///
-  /// The reports for machines come first, so that nothing that goes wrong in printing can cost them. The page may need
+  /// The files for machines come first, so that nothing that goes wrong in printing can cost them. The page may need
   /// slow reruns, so it does not hold up the summary. A report that cannot be written does not cost the summary either.
   func write(
     _ review: CampaignReview, of header: CampaignHeader, printing: () throws(CommandFailure) -> Void
   ) throws(CommandFailure) {
     let reports: Result<Void, CommandFailure> = Result { () throws(CommandFailure) in
-      try writeReports(review, of: header)
+      var findings = try KeptFindings()
+      findings.add(review.result, of: header)
+      try writeReports(review, of: header) { !OutputFile.isStream($0) }
+      try writeJobSummary(review, of: header)
     }
     try printing()
     try reports.get()
+    try writeReports(review, of: header, where: OutputFile.isStream)
     try writePage(review, of: header)
     guard isOnGitHub else { return }
     let report = GitHubReport(review, replay: header.replay, file: header.file)
     for annotation in report.annotations { StandardError.writeVerbatim(annotation + "\n") }
   }
 
-  private func writeReports(_ review: CampaignReview, of header: CampaignHeader)
-    throws(CommandFailure)
-  {
-    var findings = try KeptFindings()
-    findings.add(review.result, of: header)
-    try write(.junit, to: paths.junit) { JUnitReport(review, replay: header.replay).text }
-    try write(.sarif, to: paths.sarif) {
+  private func writeReports(
+    _ review: CampaignReview, of header: CampaignHeader, where isDue: (String) -> Bool
+  ) throws(CommandFailure) {
+    let due: [String?] = [paths.junit, paths.sarif, paths.lcov].map {
+      $0.flatMap { isDue($0) ? $0 : nil }
+    }
+    try write(.junit, to: due[0]) { JUnitReport(review, replay: header.replay).text }
+    try write(.sarif, to: due[1]) {
       StableJSON.line(SarifReport(review, replay: header.replay, file: header.file)) + "\n"
     }
-    if let coverage = review.coverage { try write(.lcov, to: paths.lcov) { coverage.lcov } }
-    try writeJobSummary(review, of: header)
+    if let coverage = review.coverage { try write(.lcov, to: due[2]) { coverage.lcov } }
   }
 
   private func writePage(_ review: CampaignReview, of header: CampaignHeader) throws(CommandFailure)

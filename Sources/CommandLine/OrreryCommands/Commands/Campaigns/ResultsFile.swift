@@ -77,7 +77,8 @@ final class ResultsFile {
 
   /// Whether a line is the first of a results file, or what a killed process has left of it.
   static func isBeginning(_ line: String) -> Bool {
-    RecordedCampaign.isHeader(line) || zip(line, beginning).allSatisfy(==) && line.count > 1
+    RecordedCampaign.isHeader(line) || line.contains(/"schema": ?"orrery\//)
+      || zip(line, beginning).allSatisfy(==) && line.count > 1
   }
 
   /// Cuts half a record off the end.

@@ -1,6 +1,5 @@
 import Terminal
 import Exploration
-import OrreryLinux
 import OrreryPlatform
 import Scenarios
 import Simulation
@@ -15,11 +14,8 @@ enum CapsuleFile {
   }
 
   static func name(of run: RunReference) -> String {
-    // The name is the same wherever the state folder is.
-    let scenario: String = run.scenario.replacing(
-      StateFolder.path(of: ""), with: StateFolder.usualName + "/")
-    let short: RunReference = RunReference(scenario: scenario.fitForFileName, seed: run.seed)
-    let name = short.description.trimmingPrefix(StateFolder.usualName + "/")
+    let short: RunReference = RunReference(scenario: run.scenario.fitForFileName, seed: run.seed)
+    let name = short.description.trimmingPrefix(".orrery/")
     return String(name.map { $0.isLetter || $0.isNumber ? $0 : "-" }) + suffix
   }
 

@@ -14,8 +14,7 @@ struct MaelstromCommand {
     let scenario = MaelstromScenario(arguments: context.arguments, command: try command())
     let text = try scenario.text()
     if let path = context.arguments[.output] {
-      try OutputKind.scenario.requireReplaceable(path, by: text)
-      try context.write(text, to: path)
+      try context.write(path == "-" ? text : OutputKind.sealed(text), to: path)
       return .clean
     }
     try ProgramPermission.requireProgram(scenario.command[0])

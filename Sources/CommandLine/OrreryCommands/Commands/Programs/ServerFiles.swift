@@ -1,8 +1,8 @@
-import OrreryLinux
 import OrreryServerStories
 import Exploration
 import Maelstrom
 import OrreryCapture
+import OrreryLinux
 import OrreryPlatform
 import Reporting
 import Scenarios
@@ -13,9 +13,6 @@ import Terminal
 
 /// Keeps what a run of real servers leaves: the logs and directories of its nodes, and its traffic.
 struct ServerFiles {
-  /// Which files of the nodes are kept beside their logs; `all` includes the user's files that they have changed.
-  private enum Extent { case none, usual, all }
-
   private static var root: String { StateFolder.path(of: "runs") }
   /// Keeps an interrupt from writing into the folder at the same time; true once all files are there.
   private static let folderLock: Mutex<Bool> = Mutex(false)
@@ -101,7 +98,7 @@ struct ServerFiles {
       guard let recording, !recording.nodes.isEmpty else { return }
       Self.folderLock.withLock { isWhole in
         do throws(CommandFailure) {
-          if !isWhole { try Self.write(recording, into: folder, files: .none) }
+          if !isWhole { try Self.write(recording, into: folder, withFiles: false) }
           StandardError.write("the logs of the nodes are in \(folder)/\n")
         } catch {
           StandardError.write(error.text)
@@ -138,7 +135,7 @@ struct ServerFiles {
     guard hasFailed || keepsAlways else { return }
     Self.folderLock.withLock { isWhole in
       do throws(CommandFailure) {
-        try Self.write(recording, into: folder(of: seed), files: keepsAlways ? .all : .usual)
+        try Self.write(recording, into: folder(of: seed), withFiles: true)
         isWhole = true
       } catch {
         // The verdict stands even in a folder that cannot be written.
@@ -168,10 +165,9 @@ struct ServerFiles {
   }
 
   /// Only the logs can be read while the run goes on.
-  private static func write(_ recording: ServerRecording, into folder: String, files: Extent)
+  private static func write(_ recording: ServerRecording, into folder: String, withFiles: Bool)
     throws(CommandFailure)
   {
-    let withFiles: Bool = files != .none
     try? FileManager.default.removeItem(atPath: folder)
     if withFiles, !recording.refused.isEmpty {
       try OutputFile.write(recording.refused, to: "\(folder)/refused.txt")
@@ -185,8 +181,7 @@ struct ServerFiles {
       if let history = recording.history(of: place) {
         try OutputFile.write(bytes: history, to: "\(folder)/\(node).history")
       }
-      guard recording.copyFiles(of: place, to: "\(folder)/\(node)", includingEdits: files == .all)
-      else {
+      guard recording.copyFiles(of: place, to: "\(folder)/\(node)") else {
         throw CommandFailure(
           "\(Program.name): cannot write \(folder)/\(node)\n", code: .outputFailure)
       }

@@ -29,6 +29,13 @@ struct CommandSecrets {
   /// Throwaway passwords that are also words of test commands, as in `go test`; they count only after `=` or `:`.
   private static let commandWords: [String] = ["test", "tests", "pytest", "check"]
 
+  /// Passwords that hide nothing; a command that has one stays as it is, so that its replay can be pasted.
+  private static let throwaways: [String] =
+    commandWords + [
+      "postgres", "mysql", "redis", "root", "admin", "guest", "password", "secret", "example",
+      "changeme",
+    ]
+
   /// The longest first, so that a whole URL is preferred to its password.
   private let candidates: [(variable: SecretVariable, bytes: [UInt8], isWord: Bool)]
 
@@ -40,7 +47,10 @@ struct CommandSecrets {
   init(_ variables: [SecretVariable]) {
     // A short word such as `postgres` is mostly there by chance, and only the shell could put it back.
     candidates = variables.map { ($0, Array($0.value.utf8), Secrets.isWord($0.value)) }
-      .filter { !$0.isWord || $0.variable.origin == nil || $0.variable.isOfCommand }
+      .filter {
+        !$0.isWord || $0.variable.origin == nil
+          || $0.variable.isOfCommand && !Self.throwaways.contains($0.variable.value)
+      }
       .sorted { $0.bytes.count > $1.bytes.count }
   }
 

@@ -14,19 +14,15 @@ struct TestScenario {
 
   /// The preset whose faults are aimed into each test.
   static let aimedPreset: String = "production"
-  private static var folder: String { StateFolder.path(of: StateFolder.tests) }
-  /// Where the current folder is, seen from there; a relative path stays true in another checkout.
-  private static var project: String {
-    let here: String = MachineLinks.resolved(MachinePath.absolute("."))
-    return MachineLinks.resolved(MachinePath.absolute(folder + "/../..")) == here ? "../.." : here
-  }
+  /// The scenario's name is the same wherever the state folder is, so that shards and replay commands are too.
+  private static let folder: String = "\(StateFolder.usualName)/\(StateFolder.tests)"
+  /// Where the current folder is, seen from there.
+  private static let project: String = "../.."
   /// A test suite may log and allocate more than a server does.
-  private static var options: Members {
-    [
-      ("folder", .text(project)), ("preemption", .flag(true)), ("memory_mib", .integer(8_192)),
-      ("output_mib", .integer(512)),
-    ]
-  }
+  private static let options: Members = [
+    ("folder", .text(project)), ("preemption", .flag(true)), ("memory_mib", .integer(8_192)),
+    ("output_mib", .integer(512)),
+  ]
 
   private let name: String
   private var document: JSON5Value
@@ -98,7 +94,7 @@ struct TestScenario {
     let text: String = JSON5Writer.text(of: CommandSecrets.current.concealing(document))
     let path: String =
       "\(Self.folder)/\(name)-\(Digest(of: Array(text.utf8)).description.prefix(8)).json5"
-    try OutputFile.write(text, to: path)
+    try OutputFile.write(text, to: StateFolder.path(seenAs: path))
     try Self.writeListeners(mentionedIn: text, to: ".")
     return path
   }

@@ -32,7 +32,7 @@ final class CredentialWatch {
     if isGiven { searched.insert(path) }
     // A file such as `token` that a server has written itself is its data, which checkers must see as it is.
     for (kind, name) in kinds
-    where isGiven || kind == .variables || kind == .hiddenSettings && Self.isDotFile(name) {
+    where isGiven || kind == .variables || Self.isDotFile(name) {
       let bytes: [UInt8] =
         call.kernel.view.reading(path)?.bytes(
           at: 0, count: min(file.status.st_size, CredentialFile.mostBytes)) ?? []

@@ -8,8 +8,8 @@ import OrreryPlatform
 /// Exports a node's files after a run, for the user to inspect.
 ///
 /// CI uploads them, and nobody can list all files that hold a secret. So only three kinds are kept, with secrets
-/// masked: what the node has written to its simulated disk, the files that it has created, and what it has added to
-/// logs. Of any other file that it has changed, only the name is kept.
+/// masked: what the node has written to its simulated disk, the files that it has created, and its
+/// logs. Of any other file that it has changed, renamed or copied, only the name is kept.
 extension Host {
   var originals: OriginalFiles {
     var sources: [(path: String, real: String)] = layout.placements.map {
@@ -22,18 +22,20 @@ extension Host {
     return OriginalFiles(sources)
   }
 
-  func export(to folder: String, includingEdits: Bool) -> Bool {
+  func export(to folder: String) -> Bool {
     let originals: OriginalFiles = self.originals
     guard FileTree.makeFolder(folder, like: FileTree.status(of: disk.root)) else { return false }
+    let read: OriginalFiles = OriginalFiles(usedFiles.opened.sorted().map { ($0, $0) })
     var edited: [String] = []
     for (path, real) in writtenEntries {
       guard let status = FileTree.status(of: real),
         layout.disk.contains(path) || !originals.isUnchanged(path, at: real),
         !status.isRegular || !isSecret(path) && !originals.isCopy(real, size: status.st_size)
       else { continue }
-      let original: String? =
-        includingEdits ? nil : original(behind: path, with: status, among: originals)
-      guard original == nil || Self.isLog(path) else {
+      let original: String? = original(behind: path, with: status, among: originals)
+      guard original == nil || Self.isLog(usedFiles.firstName(of: path)),
+        !status.isRegular || !read.isCopy(real, size: status.st_size)
+      else {
         edited.append(path)
         continue
       }
@@ -65,14 +67,17 @@ extension Host {
     return entries
   }
 
-  /// The real file that was at a path outside the simulated disk before the run; nil if there was none.
+  /// What a file outside the simulated disk was before the run, or what it replaces; nil if the run has created it.
   private func original(behind path: String, with status: stat, among originals: OriginalFiles)
     -> String?
   {
     guard status.isRegular, layout.isInLayer(path) else { return nil }
-    // Without an image, the layer lies over the machine's own files.
-    return originals.original(of: path)
-      ?? (container == nil && FileTree.status(of: path) != nil ? path : nil)
+    return [usedFiles.firstName(of: path), path].lazy.compactMap {
+      [container] (name: String) -> String? in
+      // Without an image, the layer lies over the machine's own files.
+      originals.original(of: name)
+        ?? (container == nil && FileTree.status(of: name) != nil ? name : nil)
+    }.first
   }
 
   private static func isLog(_ path: String) -> Bool {

@@ -61,6 +61,7 @@ final class Host: ServerHost {
   /// Logs which of the user's files the node uses; nil unless Orrery is watching those files for edits during the runs.
   let sightings: SightingLog?
   let credentialFiles: CredentialWatch
+  var usedFiles: UsedFiles = UsedFiles()
   var capture: RunCapture? { didSet { attachCapture() } }
 
   init(

@@ -148,9 +148,7 @@ package protocol ServerHost: NetworkFaultTarget {
   func install(filesOf other: any ServerHost) -> Bool
   /// Copies the files that are kept of a run: those of the node's directory to `path`, and all others to `path` with
   /// `.root` appended.
-  ///
-  /// `includingEdits` adds the user's files that the node has changed, of which otherwise only the names are kept.
-  func export(to path: String, includingEdits: Bool) -> Bool
+  func export(to path: String) -> Bool
   func start(_ command: ServerCommand, seed: UInt64) throws(ProgramFailure)
   /// Kills the node's program, whose connections the simulated kernel then closes.
   func stop()

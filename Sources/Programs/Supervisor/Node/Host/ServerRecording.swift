@@ -116,7 +116,7 @@ package final class ServerRecording: @unchecked Sendable {
   }
 
   /// Copies the files that are kept of a node to a path; returns false if that fails.
-  package func copyFiles(of nodeIndex: Int, to path: String, includingEdits: Bool) -> Bool {
-    hosts[nodeIndex].export(to: path, includingEdits: includingEdits)
+  package func copyFiles(of nodeIndex: Int, to path: String) -> Bool {
+    hosts[nodeIndex].export(to: path)
   }
 }

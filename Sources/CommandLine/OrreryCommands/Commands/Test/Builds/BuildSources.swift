@@ -25,9 +25,6 @@ enum BuildSources {
   private static let reportEndings: [String] = [
     ".xml", ".sarif", ".jsonl", ".pcap", ".pcapng", CapsuleFile.suffix,
   ]
-  /// The security policy of Orrery's HTML pages, which tells them from a template that a program embeds.
-  private static let markOfPages: String =
-    "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'"
 
   /// Whether a file's name is that of source code or of a manifest.
   static func hasNameOfCode(_ path: String) -> Bool {
@@ -49,7 +46,8 @@ enum BuildSources {
     return status.st_size == 0 || OutputFile.isStandardStream(status)
       || reportEndings.contains(where: path.hasSuffix)
       || path.hasSuffix(".html")
-        && FileManager.default.contents(atPath: "\(workspace)/\(path)")?.contains(text: markOfPages)
+        && FileManager.default.contents(atPath: "\(workspace)/\(path)")?.contains(
+          text: OutputKind.markOfPages)
           == true
   }
 

@@ -112,7 +112,9 @@ struct BuildStamp: Codable {
 
   /// Whether a file may be a scenario with a workspace, which is far cheaper to tell than reading it as one.
   private static func mentionsWorkspace(_ reference: String) -> Bool {
-    let path: String = String(reference.prefix { $0 != "?" })
+    let name: String = String(reference.prefix { $0 != "?" })
+    let path: String =
+      name.isPath(within: StateFolder.usualName) ? StateFolder.path(seenAs: name) : name
     return [".json5", CapsuleFile.suffix].contains(where: path.hasSuffix)
       && MachinePath.isFile(path)
       && FileManager.default.contents(atPath: path)?.contains(text: "workspace") == true

@@ -5,20 +5,28 @@ import OrreryWorkers
 
 /// Runs a build tool on the user's machine, where it has its caches and the network.
 enum NativeBuild {
+  private static let mostTries: Int = 3
+
   /// Says what is about to happen, since a build is silent unless it fails.
   static func announce(_ text: String, in context: CommandContext) {
     if !context.options.isQuiet { StandardError.write(text + "\n") }
   }
 
   /// Returns the lines of the command's output; if it fails, they are shown unless `isNoise`.
+  ///
+  /// A failure with a line for which `isTransient` holds is tried again, up to `mostTries` times in all.
   @discardableResult
   static func run(
     _ words: [String], with environment: EnvironmentChange,
-    hiding isNoise: (String) -> Bool = { _ in false }
+    hiding isNoise: (String) -> Bool = { _ in false },
+    retryingAfter isTransient: (String) -> Bool = { _ in false }
   ) throws(CommandFailure) -> [String] {
-    let (lines, isSuccess): ([String], Bool) = try output(
-      of: words, with: environment, as: "the build")
-    guard !isSuccess else { return lines }
+    var (lines, isSuccess): ([String], Bool) = ([], false)
+    for _ in 0..<mostTries {
+      (lines, isSuccess) = try output(of: words, with: environment, as: "the build")
+      if isSuccess { return lines }
+      guard lines.contains(where: isTransient) else { break }
+    }
     throw CommandFailure(
       badInput: CommandSecrets.current.masking(
         lines.filter { !isNoise($0) }.map { $0 + "\n" }.joined())

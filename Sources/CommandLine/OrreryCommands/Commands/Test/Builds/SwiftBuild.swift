@@ -18,7 +18,6 @@ enum SwiftBuild {
   private static let entryPoints: [String] = ["Tests/XCTMain.swift", "Tests/LinuxMain.swift"]
   /// The function in which SwiftPM 6.3 itself crashes now and then, whatever the package.
   private static let placeOfCrash: String = "_dispatch_event_loop_drain"
-  private static let mostTries: Int = 3
 
   /// Whether a command is a `swift test` that runs tests.
   static func accepts(_ words: [String]) -> Bool {
@@ -50,10 +49,8 @@ enum SwiftBuild {
     }
     var programs: [TestProgram] = []
     for (path, start) in zip(paths, starts) {
-      let listing: [String] =
-        options.isEnabled("xctest") ?? true
-        ? try NativeBuild.run([path, "--list-tests"], with: environment) : []
-      let tests: [String] = listing.filter { $0.contains("/") && !$0.contains(" ") }
+      let tests: [String] =
+        options.isEnabled("xctest") ?? true ? try listedTests(of: path, with: environment) : []
       programs.append(TestProgram(choice: "program=\(start)", tests: tests))
     }
     let folder: BuildFolder = try BuildFolder(of: words, named: "swift")
@@ -74,14 +71,19 @@ enum SwiftBuild {
   static func output(of words: [String], with environment: EnvironmentChange)
     throws(CommandFailure) -> [String]
   {
-    var tries: Int = 1
-    while true {
-      do throws(CommandFailure) {
-        return try NativeBuild.run(words, with: environment) { $0.hasPrefix("[") }
-      } catch {
-        guard tries < mostTries, error.text.contains(placeOfCrash) else { throw error }
-        tries += 1
-      }
+    try NativeBuild.run(words, with: environment) {
+      $0.hasPrefix("[")
+    } retryingAfter: {
+      $0.contains(placeOfCrash)
+    }
+  }
+
+  /// The names of a program's tests of XCTest.
+  private static func listedTests(of path: String, with environment: EnvironmentChange)
+    throws(CommandFailure) -> [String]
+  {
+    try NativeBuild.run([path, "--list-tests"], with: environment).filter {
+      $0.contains("/") && !$0.contains(" ")
     }
   }
 

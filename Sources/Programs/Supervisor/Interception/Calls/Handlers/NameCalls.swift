@@ -36,6 +36,7 @@ struct NameCalls: ServerCallHandler {
   func link(_ source: Location, as path: Location) -> Treatment {
     change(source, failingInProc: EXDEV) {
       host.credentialFiles.note(source, in: call)
+      host.usedFiles.note(source, named: path)
       return change(path, failingInProc: EEXIST) {
         AttributeCalls(call).naming(source, in: [path], after: add(path))
       }
@@ -56,6 +57,7 @@ struct NameCalls: ServerCallHandler {
     guard [0, Linux.noReplace, Linux.exchange].contains(flags) else { return .failure(EINVAL) }
     return change(source, failingInProc: EACCES) {
       host.credentialFiles.note(source, in: call)
+      host.usedFiles.note(source, named: target)
       return change(target, failingInProc: EXDEV) {
         let move: Treatment = move(source, to: target, exchanges: flags == Linux.exchange)
         return AttributeCalls(call).naming(source, in: [source, target], after: move)

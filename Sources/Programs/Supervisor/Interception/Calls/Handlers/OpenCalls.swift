@@ -54,7 +54,10 @@ struct OpenCalls: CallHandler {
         return open(pipeAt: "/proc/\(thread.identifier)/root\(name)", flags: flags)
       }
       isDirectory = isDirectory || existing?.isDirectory == true
-      if existing?.isRegular == true { call.host.credentialFiles.note(path, in: call) }
+      if existing?.isRegular == true {
+        call.host.credentialFiles.note(path, in: call)
+        call.host.usedFiles.noteOpening(path, in: call.host.layout)
+      }
       return open(existing, at: path, flags: flags, flagsIndex: flagsIndex)
     }
     // These have state of their own, so the table must know them before any `dup` or `fork`.
