@@ -93,7 +93,8 @@ def test_the_data_of_tests_stays_readable(lab, name, content):
     f"sh -c 'DB_PASSWORD={SECRET} sh t.sh'", f"sh t.sh -H 'Authorization: Bearer {SECRET}'",
 ])
 def test_a_secret_that_only_the_command_names_reaches_the_run_and_no_output(lab, command):
-    lab.write("t.sh", f'case "$DB_PASSWORD $*" in *{SECRET[:-1]}[x]*) echo "not ok 1 - got $DB_PASSWORD $*";; esac; false')
+    lab.write("t.sh", f'case "$DB_PASSWORD $*" in *{SECRET[:-1]}[x]*) '
+              'echo "not ok 1 - got $DB_PASSWORD $*";; esac; false')
     text, replay = campaign(lab, command)
     name = re.search(r"\$\{(\w+):\?set it", replay)[1]
     again = shell(lab, f"{name}={SECRET}; {replay}")
