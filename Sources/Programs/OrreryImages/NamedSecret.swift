@@ -53,10 +53,27 @@ package struct NamedSecret: Hashable, Sendable {
 
   /// Returns the secrets in a file of settings, such as INI, YAML, JSON or XML.
   static func all(inSettings text: String) -> [NamedSecret] {
-    text.utf8.split { $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r") }.flatMap { bytes in
-      let line: Substring = Substring(bytes)
-      return assignments(in: line, upTo: .line)
-        + (bytes.contains(UInt8(ascii: "@")) ? passwords(in: String(line), named: "URL") : [])
+    markedLines(of: text).flatMap { (line: String) -> [NamedSecret] in
+      assignments(in: line[...], upTo: .line)
+        + (line.utf8.contains(UInt8(ascii: "@")) ? passwords(in: line, named: "URL") : [])
+    }
+  }
+
+  /// The lines that have a part of a telling name, or the `@` of a URL; a suite may open thousands of files of data.
+  private static func markedLines(of text: String) -> [String] {
+    let bytes: [UInt8] = Array(text.utf8)
+    let isBreak = { (byte: UInt8) -> Bool in
+      byte == UInt8(ascii: "\n") || byte == UInt8(ascii: "\r")
+    }
+    // Each line becomes a C string in capitals.
+    let capitals: [CChar] =
+      bytes.map { isBreak($0) ? 0 : CChar(truncatingIfNeeded: toupper(Int32($0))) } + [0]
+    let marks: [[CChar]] = (SecretValues.marks + ["@"]).map { Array($0.utf8CString) }
+    return capitals.withUnsafeBufferPointer { (all: UnsafeBufferPointer<CChar>) -> [String] in
+      guard let start = all.baseAddress else { return [] }
+      return bytes.split(whereSeparator: isBreak).filter { (line: ArraySlice<UInt8>) -> Bool in
+        marks.contains { strstr(start + line.startIndex, $0) != nil }
+      }.map { String(decoding: $0, as: UTF8.self) }
     }
   }
 

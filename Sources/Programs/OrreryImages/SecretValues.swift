@@ -7,7 +7,7 @@ package enum SecretValues {
   /// From so many bytes on, a value needs no telling name.
   static let long: Int = 12
   static let mostBytes: Int = 64 << 10
-  private static let marks: [String] = UserEnvironment.secretMarks.filter { $0 != "__" } + ["PW"]
+  static let marks: [String] = UserEnvironment.secretMarks.filter { $0 != "__" } + ["PW"]
   /// A name that ends in one of these words, such as `TOKEN_TTL`, is that of a setting about a secret.
   static let settingWords: [Substring] = [
     "MAX", "MIN", "TTL", "TIMEOUT", "EXPIRE", "EXPIRES", "EXPIRY", "SECONDS", "MINUTES", "LIMIT",
