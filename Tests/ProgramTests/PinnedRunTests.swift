@@ -14,7 +14,7 @@ struct PinnedRunTests {
   private static let isRecording =
     ProcessInfo.processInfo.environment["ORRERY_RECORD_DIGESTS"] != nil
 
-  /// What `cksum` gives for the digests of revisions 1 to 3 of the simulated kernel; later ones have no checksum.
+  /// What `cksum` gives for the digests of each released revision of the simulated kernel, from 1.
   private static let released: [String] = ["1898040778", "3684538758", "962260086"]
 
   /// What every run of a scenario must show, as faults that hit or marks that are reached.
@@ -89,8 +89,8 @@ struct PinnedRunTests {
     let sum = try Workbench(withScenarios: false)
       .shell("export LC_ALL=C; cat '\(Self.folder.path)'/*.digests | cksum").output
     let isAsReleased = sum.split(separator: " ").first.map(String.init) == Self.released.last
-    let lowest = Self.released.count + (isAsReleased ? 0 : 1)
-    #expect(KernelRevision.current >= lowest, "see CONTRIBUTING.md; the sum is \(sum)")
+    let allowed = (Self.released.count + (isAsReleased ? 0 : 1))...(Self.released.count + 1)
+    #expect(allowed.contains(KernelRevision.current), "see CONTRIBUTING.md; the sum is \(sum)")
   }
 
   @Test(.enabled(if: Workbench.canSupervise), arguments: try scenarios("node-"))

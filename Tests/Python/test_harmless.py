@@ -52,6 +52,7 @@ FILES = {
     "config/database.yml": f"test:\r\n  password: '{SECRET}7'\r\n",
     "config/account.json": json.dumps({"author": "Ada1Lovelace", "key": "user_12345", "apiKey": SECRET + "8"}),
     "env.test": f"export DB_PASSWORD={SECRET}\n",
+    "secrets.yml": "".join(f"db{number}_password: {SECRET}{number}\n" for number in range(60)),
     "github.token": SECRET,
     "credentials.csv": f"Access key ID,Secret access key\nme,{SECRET}\n",
     "app.properties": f"url=jdbc:postgresql://db/shop?password={SECRET}&ssl=true\n",

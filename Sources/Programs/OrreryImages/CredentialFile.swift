@@ -96,8 +96,7 @@ package enum CredentialFile {
         SecretValues.of($0.text, named: $0.name, includingLong: false)
       }
     case .secret:
-      found =
-        Self.few(found) + Self.few(Self.unnamed(in: text)) + Self.positional(in: text, named: name)
+      found += Self.few(Self.unnamed(in: text)) + Self.positional(in: text, named: name)
     case .hiddenSettings: found += found.compactMap(Self.password(inBasic:))
     case .settings:
       found = Self.few(

@@ -43,7 +43,7 @@ import Testing
   func `an output replaces only an empty file, or one of its own kind`(command: String) throws {
     for text in [
       try workbench.read("s.json5"), "<?xml version=\"1.0\"?>\n<project/>\n", "{}\n", "notes",
-      "<!doctype html>\n<p>Mine", "<svg/>",
+      "<!doctype html>\n<p>Mine", "<svg/>", #"{"kind":"run","schema":"orrery/1"}"#,
     ] {
       try workbench.write(text, to: "mine")
       let result = try workbench.orrery("\(command) mine")

@@ -76,8 +76,10 @@ final class ResultsFile {
   }
 
   /// Whether a line is the first of a results file, or what a killed process has left of it.
+  ///
+  /// A record of a later version counts too, so that it is refused for its version.
   static func isBeginning(_ line: String) -> Bool {
-    RecordedCampaign.isHeader(line) || line.contains(/"schema": ?"orrery\//)
+    RecordedCampaign.isHeader(line) || line.contains(/"schema": ?"orrery\/(?!1")/)
       || zip(line, beginning).allSatisfy(==) && line.count > 1
   }
 
