@@ -464,8 +464,8 @@ let testTargets: [(name: String, dependencies: [String])] = [
   (
     "MaelstromTests",
     [
-      "Determinism", "Exploration", "Histories", "Maelstrom", "OrreryDrivers", "OrreryServers",
-      "ProtocolKit", "Scenarios", "Simulation", "SystemKit", "Text",
+      "Determinism", "Histories", "Maelstrom", "OrreryDrivers", "OrreryServers", "ProtocolKit",
+      "SystemKit", "Text",
     ]
   ),
   ("TextTests", ["Text", "Determinism"]),

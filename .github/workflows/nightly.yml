@@ -12,7 +12,7 @@ jobs:
       matrix:
         parts:
           - audits debug checkers readers postgres inputs schema slurm job-files site museum pages
-          - python examples instructions stops toy-family kept-build api macos dependent docc released
+          - python examples instructions stops toy-family kept-build macos dependent docc released
           - runtimes builds linux ext4 lmdb compose servers programs services traffic kafka-consumer
           - build-systems
           - suites
@@ -24,7 +24,7 @@ jobs:
     container: { image: "swift:6.3.1-bookworm", options: --privileged }
     steps:
       - uses: actions/checkout@v4
-        with: { persist-credentials: false, fetch-depth: 0 }
+        with: { persist-credentials: false }
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 curl python3
       - uses: mamba-org/setup-micromamba@v2
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -242,7 +242,6 @@ struct VariableGroup {
       (
         "ORRERY_SWEEP_RUNS", "The size of the nightly campaign of all scenarios, 50,000 by default."
       ),
-      ("ORRERY_RELEASES", "The commits with which `scripts/checks/released-api` compares."),
       ("ORRERY_GUESTS", "A folder in which `scripts/checks/guests` keeps its root file systems."),
       ("ORRERY_MACOS_RIG", "A folder in which `scripts/checks/macos` keeps what it builds."),
       ("ORRERY_URL", "The Git URL from which the example Swift packages take Orrery."),
