@@ -174,7 +174,7 @@ private struct Diary: Invariants {
 
   @Test func `a promise is not judged by rules that are shown no steps`() throws {
     var rules = Keeper.Rules(configuration: (.careful, 5), nodeCount: 2)
-    try rules.handle(.send(.stored(5), from: NodeID(1), to: NodeID(0)))
+    try rules.observe(event: .send(.stored(5), from: NodeID(1), to: NodeID(0)))
     #expect(rules.exercised == [0])
   }
 

@@ -1,5 +1,7 @@
-/// A `Facade` that passes on every input, syncs of files and failed syncs too.
-public protocol ClusterFacade: Facade {
+/// A whole cluster behind one non-generic type, which is compiled once, in its own module.
+///
+/// A host embeds it like any other machine without seeing its roles.
+public protocol ClusterFacade: StateMachine where Timer == RawTimer {
   /// Passes an input to the cluster inside, usually with its `handle(input:_:)`.
   @discardableResult
   mutating func forward(
@@ -8,12 +10,30 @@ public protocol ClusterFacade: Facade {
 }
 
 extension ClusterFacade {
-  /// Forwards a start, a message, a timer or a completed sync of the journal.
-  @inline(__always)
-  public mutating func forward(
-    _ input: NodeInput<Message>, _ effects: inout Effects<Message>
+  /// Forwards the start.
+  public mutating func start(_ effects: inout Effects<Message>) throws(InvariantViolation) {
+    try forward(input: .start, &effects)
+  }
+
+  /// Forwards a message.
+  public mutating func receive(
+    _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
-    try forward(input: input.machineInput, &effects)
+    try forward(input: .message(message, from: sender), &effects)
+  }
+
+  /// Forwards a timer.
+  public mutating func timerFired(
+    _ timer: RawTimer, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) {
+    try forward(input: .timer(timer), &effects)
+  }
+
+  /// Forwards a completed sync.
+  public mutating func journalSynced(
+    _ position: JournalPosition, _ effects: inout Effects<Message>
+  ) throws(InvariantViolation) {
+    try forward(input: .synced(position), &effects)
   }
 
   /// Forwards a failed sync of the journal.
@@ -35,5 +55,12 @@ extension ClusterFacade {
     _ sync: FileSync, with failure: JournalFailure, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) -> JournalFailureResponse {
     try forward(input: .syncFailed(failure, of: sync), &effects)
+  }
+}
+
+extension StateMachine {
+  /// The name of the timer with a raw value.
+  public func name(ofRaw timer: RawTimer) -> String {
+    Timer(rawValue: timer.rawValue).map(name(of:)) ?? "timer \(timer.rawValue)"
   }
 }

@@ -2,7 +2,7 @@
 ///
 /// Building an event copies its message. A composite on a hot path therefore also implements the hooks that run for
 /// every input: step, send, observation and clocks.
-public protocol CompositeRules: FacadeRules {
+public protocol CompositeRules: Invariants {
   /// Whether any of the parts `watches` a kind of event.
   static func anyPartWatches(_ interest: RuleInterest) -> Bool
 
@@ -60,20 +60,37 @@ extension CompositeRules {
     try forward(event: .clocks(AnyClockReadings(clocks), after: node))
   }
 
-  /// Forwards a message, an observation or the end.
-  public mutating func forward(_ input: RuleInput<Machine.Message>) throws(InvariantViolation) {
-    switch input {
-    case .send(let message, let sender, let recipient):
-      try forward(event: .send(message, from: sender, to: recipient))
-    case .observation(let deed, let node): try forward(event: .observation(deed, by: node))
-    case .end: try forward(event: .end)
-    }
+  /// Forwards the end of the run.
+  public mutating func observeEnd() throws(InvariantViolation) { try forward(event: .end) }
+
+  /// Forwards a crash.
+  public mutating func observeCrash(of node: NodeID, journalEnd: JournalPosition) {
+    forward(.crash(node, journalEnd: journalEnd))
   }
 
+  /// Forwards the loss of a disk.
+  public mutating func observeWipe(of node: NodeID) { forward(.wipe(node)) }
+
+  /// Forwards a permanent failure.
+  public mutating func observeDeath(of node: NodeID) { forward(.death(node)) }
+
+  /// Forwards the heal.
+  public mutating func observeHeal() { forward(.heal) }
+
   /// Forwards a fault, which breaks no rule by itself.
-  public mutating func forward(_ notice: FaultNotice) {
+  mutating func forward(_ notice: FaultNotice) {
     do { try forward(event: .fault(notice)) } catch {
       preconditionFailure("\(error.property) was thrown for a fault, whose hooks cannot throw")
     }
+  }
+}
+
+extension CompositeRules where Machine.Rules == Self {
+  /// Lets the facade show its node.
+  public mutating func observe(
+    _ machine: Machine, at node: NodeID, synced: JournalPosition
+  ) throws(InvariantViolation) {
+    var machine = machine
+    try machine.show(to: &self, at: node, synced: synced)
   }
 }

@@ -35,7 +35,7 @@ where Machine.Message: Promising {
   private var unsynced: [DurableGhost<Record>]
   /// Every record that has been durable: a snapshot that replaces one keeps its promise.
   private var durable: [[Record]]
-  /// False behind `FacadeRules`, which pass on sends but no journal: nothing can be decided there.
+  /// False behind a wrapper that passes on sends but no steps: nothing can be decided there.
   private var seesSteps: Bool = false
 
   /// True: a step tells how far the journal is synced.

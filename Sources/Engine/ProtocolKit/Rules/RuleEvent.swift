@@ -53,6 +53,18 @@ public import Determinism
   }
 }
 
+/// Something that happens to a cluster and that rules take note of, as one value.
+public enum FaultNotice {
+  /// A node crashes, and its journal ends here.
+  case crash(NodeID, journalEnd: JournalPosition)
+  /// A node loses its disk.
+  case wipe(NodeID)
+  /// A node fails permanently.
+  case death(NodeID)
+  /// All faults heal.
+  case heal
+}
+
 /// Clock readings of any kind behind one type.
 public struct AnyClockReadings: ClockReadings {
   /// The true instant.
@@ -103,6 +115,16 @@ extension Invariants {
     case .clocks(let clocks, let node): try observeClocks(after: node, clocks: clocks)
     case .fault(let notice): handle(notice)
     case .end: try observeEnd()
+    }
+  }
+
+  /// Calls the method that takes note of a fault.
+  public mutating func handle(_ notice: FaultNotice) {
+    switch notice {
+    case .crash(let node, let journalEnd): observeCrash(of: node, journalEnd: journalEnd)
+    case .wipe(let node): observeWipe(of: node)
+    case .death(let node): observeDeath(of: node)
+    case .heal: observeHeal()
     }
   }
 

@@ -42,14 +42,17 @@ extension BatchCluster {
       scheduler.hear(report, from: sender, at: step.now)
     }
 
-    /// Judges an input.
-    public mutating func handle(_ input: RuleInput<Message>) throws(InvariantViolation) {
-      switch input {
+    /// Judges an event.
+    public mutating func handle(_ event: RuleEvent<Message>) throws(InvariantViolation) {
+      switch event {
+      case .step(let step): try observe(step: step)
       case .send(let message, let sender, let recipient):
         try tasks.judge(message.content, from: sender, to: recipient)
         if clock != nil { scheduler.note(message.content, to: recipient) }
       case .observation(let deed, let node): try observe(deed.content, by: node)
+      case .fault(let notice): handle(notice)
       case .end: try jobs.judgeEnd()
+      case .journal, .files, .clocks: return
       }
     }
 

@@ -119,15 +119,15 @@ struct PageViewRules: CompositeRules {
     }
   }
 
-  private mutating func show(_ input: RuleInput<StreamJob.Message>, toJobOf node: NodeID)
+  private mutating func show(_ event: RuleEvent<StreamJob.Message>, toJobOf node: NodeID)
     throws(InvariantViolation)
   {
-    guard reprocessors.contains(node) else { return try live.handle(input) }
-    try withNewVersion { (audit) throws(InvariantViolation) in try audit.handle(input) }
+    guard reprocessors.contains(node) else { return try live.handle(event) }
+    try withNewVersion { (audit) throws(InvariantViolation) in try audit.handle(event) }
   }
 
   private mutating func showAll(
-    _ toStreams: RuleInput<StreamJob.Message>, _ toBatch: RuleInput<BatchCluster.Message>
+    _ toStreams: RuleEvent<StreamJob.Message>, _ toBatch: RuleEvent<BatchCluster.Message>
   ) throws(InvariantViolation) {
     try live.handle(toStreams)
     if isLambda { try batch.handle(toBatch) }

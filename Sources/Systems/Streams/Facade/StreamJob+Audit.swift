@@ -59,12 +59,15 @@ extension StreamJob {
       try job.observe(step.embedded(\.content))
     }
 
-    /// Judges an input.
-    public mutating func handle(_ input: RuleInput<Message>) throws(InvariantViolation) {
-      switch input {
+    /// Judges an event.
+    public mutating func handle(_ event: RuleEvent<Message>) throws(InvariantViolation) {
+      switch event {
+      case .step(let step): try observe(step: step)
       case .send(let message, let sender, _): try job.observeSend(of: message.content, from: sender)
       case .observation(let deed, let node): try job.observe(deed.content, by: node)
+      case .fault(let notice): handle(notice)
       case .end: try job.observeEnd()
+      case .journal, .files, .clocks: return
       }
     }
 
