@@ -147,7 +147,7 @@ let scheduling: [SwiftSetting] = [.unsafeFlags(["-O", "-enforce-exclusivity=unch
 ///
 /// The families and the checkers would cost more to optimise than the tests would save.
 let hot: Set<String> =
-  isOn("ORRERY_DEBUGGER") ? [] : ["Determinism", "ProtocolKit", "Simulation", "Text"]
+  isOn("ORRERY_DEBUGGER") ? [] : ["OrreryBase", "Determinism", "ProtocolKit", "Simulation", "Text"]
 let optimizedWithAssertions: [SwiftSetting] = [
   .unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug))
 ]
@@ -179,10 +179,14 @@ let standalone: [LinkerSetting] = [
     .when(platforms: [.linux], configuration: .release))
 ]
 
+/// The module below all others: paths, searches and text, written once.
+let base: String = "OrreryBase"
+
 /// The layers, lowest first.
 ///
-/// A module may depend only on modules above it in this list.
+/// A module may depend only on modules above it in this list. Every Swift module may import `base`.
 let libraries: [(name: String, dependencies: [Target.Dependency])] = [
+  ("OrreryBase", []),
   ("Determinism", []),
   ("Histories", ["Determinism"]),
   ("ProtocolKit", ["Histories", "Determinism"]),
@@ -339,7 +343,7 @@ let forTests: Set<String> = ["OrreryReplay", "OrreryConcurrency", "OrreryTesting
 /// What has no public declaration, and comes with the modules that use it.
 let unlisted: Set<String> = [
   "OrreryCapture", "OrreryDrivers", "OrreryServers", "OrreryDisk", "OrreryImages", "OrreryTCP",
-  "OrreryLinux", "OrreryImport", "OrreryRunners", "OrreryServerStories", "OrreryWorkers",
+  "OrreryLinux", "OrreryImport", "OrreryRunners", "OrreryServerStories", "OrreryWorkers", base,
 ]
 
 /// Families of systems, each in a folder of its own below `Sources/Systems`, and the families whose
@@ -430,6 +434,7 @@ func pages(in folder: String) -> [String] {
 }
 
 let testTargets: [(name: String, dependencies: [String])] = [
+  ("OrreryBaseTests", []),
   ("DeterminismTests", ["Determinism", "TestKit"]),
   ("ProtocolKitTests", ["ProtocolKit", "Histories", "Determinism", "TestKit"]),
   ("SimulationTests", ["Simulation", "ProtocolKit", "Histories", "Determinism", "TestKit"]),
@@ -652,6 +657,10 @@ if omitted.contains("Consensus") {
     open += package.targets.first { $0.name == name && $0.type == .regular }?.dependencies ?? []
   }
   return found
+}
+
+for target in libraryTargets + familyTargets + tests where target.name != base {
+  target.dependencies.append(.byName(name: base))
 }
 
 // SwiftPM rebuilds a module only for its direct dependencies, yet its code has the layouts of indirect ones.

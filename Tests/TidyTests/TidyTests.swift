@@ -6,7 +6,7 @@ struct TidyTests {
   /// The modules in which nothing may differ from run to run.
   private static let core: Set<String> = [
     "Determinism", "Histories", "ProtocolKit", "Checking", "Simulation", "Workloads", "Maelstrom",
-    "OrreryDrivers", "OrreryServers", "OrreryCapture", "OrreryRunners",
+    "OrreryDrivers", "OrreryServers", "OrreryCapture", "OrreryRunners", "OrreryBase",
   ]
 
   /// The supervisor, and the modules that it is made of.
@@ -33,7 +33,7 @@ struct TidyTests {
 
   @Test func `the lower layers see what the architecture lets them see`() {
     let architecture: [String: Set<String>] = [
-      "Determinism": [], "Histories": ["Determinism"],
+      "OrreryBase": [], "Determinism": [], "Histories": ["Determinism"],
       "ProtocolKit": ["Histories", "Determinism"],
       "Checking": ["Histories", "Determinism"],
       "PropertyCheckers": ["Checking", "Histories", "Determinism"],
@@ -62,7 +62,7 @@ struct TidyTests {
   @Test func `modules import what the package declares, and little of the system`() {
     for file in Repository.sources {
       let permitted = graph.dependencies[file.module, default: []]
-        .union(Laws.systemImports[file.module, default: []])
+        .union(Laws.systemImports[file.module, default: []]).union(["OrreryBase"])
       expectNone(Laws.forbiddenImports(in: file.code, permitted: permitted), file)
     }
   }
