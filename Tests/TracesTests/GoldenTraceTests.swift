@@ -23,6 +23,15 @@ import Testing
     #expect(try GoldenTrace(trace.text, file: "golden.trace") == trace)
   }
 
+  @Test func `revisions are read back, and a file without any has the first`() throws {
+    var ofPrograms = trace
+    (ofPrograms.simulatorRevision, ofPrograms.kernelRevision) = (7, 9)
+    #expect(try GoldenTrace(ofPrograms.text, file: "golden.trace") == ofPrograms)
+    let old = try GoldenTrace(trace.text.replacing(/simulator-.*\n/, with: ""), file: "old.trace")
+    #expect(old.simulatorRevision == 1 && old.kernelRevision == nil)
+    #expect(old.fingerprints == trace.fingerprints)
+  }
+
   @Test func `the first event that differs is named`() {
     for changed in [0, 1, 47, 48, 99] {
       var log: ChunkedLog<UInt64> = []
@@ -49,11 +58,11 @@ import Testing
       let text = lines.prefix(count).map { "\($0)\n" }.joined()
       #expect(complaint(about: text) != nil, "\(count) lines")
     }
-    let cut = lines.prefix(6).joined(separator: "\n")
+    let cut = lines.prefix(7).joined(separator: "\n")
     #expect(
       complaint(about: cut)
         == """
-        golden.trace:7:1: error: the file ends too early
+        golden.trace:8:1: error: the file ends too early
           it was cut off: restore it, or delete it and record the run again
 
         """)

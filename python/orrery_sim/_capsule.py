@@ -19,7 +19,7 @@ from ._timeout import limit_times
 
 SECONDS_TO_SHRINK = 60
 # The other keys describe this machine, or hold its paths.
-PORTABLE = ["seed", "property", "kind", "digest", "events", "failure_rate"]
+PORTABLE = ["seed", "property", "kind", "digest", "events", "simulator_revision", "failure_rate"]
 TOKEN = re.compile(r'("(?:\\.|[^"\\])*")|//.*|,(?=\s*[\]}])|([A-Za-z_$][\w$]*)(?=\s*:)')
 
 

@@ -1,3 +1,4 @@
+import Determinism
 public import Exploration
 public import Scenarios
 public import Text
@@ -24,6 +25,7 @@ extension [System] {
   ///
   /// `text` is what `orrery shrink` prints. After a change of the code the same seed may lead elsewhere, so
   /// other seeds are tried as well, as many as `neighbours`. A capsule of external programs is an error.
+  /// So is one of another revision of the simulator whose bug no seed shows, since that proves no fix.
   public func finding(
     inCapsule text: String, neighbours: UInt64 = 200
   ) throws(ScenarioError) -> Finding? {
@@ -35,9 +37,22 @@ extension [System] {
         "a test cannot start external programs", hint: "check this capsule with orrery replay")
     }
     let seed = scenario.capsule?.seed ?? 1
-    let others = CampaignSeeds.drawn(from: seed)
-    return ([seed] + (0..<neighbours).compactMap(others.seed)).lazy
-      .compactMap { experiment.run(seed: $0).outcome.finding }.first
+    let own: Outcome = experiment.run(seed: seed).outcome
+    if let finding = own.finding { return finding }
+    let isMoved: Bool =
+      scenario.capsule.map {
+        $0.simulatorRevision != SimulatorRevision.current && $0.digest != own.digest.description
+      } ?? false
+    let count: UInt64 =
+      isMoved ? Swift.max(neighbours, Capsule.seedsUnderAnotherRevision) : neighbours
+    for other in (0..<count).lazy.compactMap(CampaignSeeds.drawn(from: seed).seed) {
+      if let finding = experiment.run(seed: other).outcome.finding { return finding }
+    }
+    guard isMoved else { return nil }
+    throw scenario.system.protocolValue.failure(
+      "no seed fails, but this capsule is of another revision, which may hide the bug",
+      hint: "if it is fixed, write \(SimulatorRevision.key): \(SimulatorRevision.current) "
+        + "in the capsule section")
   }
 }
 

@@ -35,6 +35,8 @@ extension GoldenTrace {
       throw reader.isTruncated
     }
     let digest = try reader.number("digest", radix: 16)
+    let simulator: Int? = try reader.revision("simulator-revision")
+    let kernel: Int? = try reader.revision("kernel-revision")
     var fingerprints: [UInt8] = []
     while fingerprints.count < events {
       fingerprints += try reader.bytes(expected: events - fingerprints.count)
@@ -42,6 +44,8 @@ extension GoldenTrace {
     try reader.end()
     self.init(
       scenario: scenario, seed: seed, digest: Digest(resuming: digest), fingerprints: fingerprints)
+    simulatorRevision = simulator ?? SimulatorRevision.first
+    kernelRevision = kernel
   }
 }
 
@@ -96,6 +100,12 @@ private struct LineReader {
         fix: "restore the file, or delete it and record the run again")
     }
     return number
+  }
+
+  /// Reads a line that older files lack.
+  mutating func revision(_ name: String) throws(TraceError) -> Int? {
+    guard next < lines.count, lines[next].hasPrefix(name + " ") else { return nil }
+    return Int(clamping: try number(name, radix: 10))
   }
 
   mutating func bytes(expected: Int) throws(TraceError) -> [UInt8] {

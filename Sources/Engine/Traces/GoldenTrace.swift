@@ -16,6 +16,10 @@ public struct GoldenTrace: Hashable, Sendable {
   public let digest: Digest
   /// The lowest byte of the running digest after each event.
   public let fingerprints: [UInt8]
+  /// The revision of the simulator that made the run.
+  package var simulatorRevision: Int = SimulatorRevision.current
+  /// The revision of the simulated kernel; nil for a run without external programs.
+  package var kernelRevision: Int?
 
   /// Condenses a run whose digests were recorded.
   public init(scenario: String, seed: UInt64, digests: some Collection<UInt64>) {
@@ -57,7 +61,9 @@ extension GoldenTrace {
     var lines = [
       "orrery-trace \(Self.version)", "scenario \(scenario)",
       "seed 0x\(String(seed, radix: 16))", "events \(fingerprints.count)", "digest \(digest)",
+      "simulator-revision \(simulatorRevision)",
     ]
+    if let kernelRevision { lines.append("kernel-revision \(kernelRevision)") }
     for start in stride(from: 0, to: fingerprints.count, by: Self.bytesPerLine) {
       let end = min(start + Self.bytesPerLine, fingerprints.count)
       lines.append(fingerprints[start..<end].map(Self.hexadecimal).joined())

@@ -2,7 +2,7 @@
 ///
 /// A seed reproduces a run of external programs only within one revision; CONTRIBUTING.md says when to raise it.
 package enum KernelRevision {
-  package static let current: Int = 4
+  package static let current: Int = 5
   /// The revision that is assumed for a recorded run or a result that names none.
   package static let first: Int = 1
 }

@@ -14,10 +14,10 @@ import Testing
 
   @Test func `the first event that differs from a golden run is named`() throws {
     var lines = try workbench.read(Workbench.trace).split(separator: "\n").map(String.init)
-    // The sixth line holds events 1 to 48; its eleventh and twelfth digits are event 6.
-    var digits = Array(lines[5])
+    // The seventh line holds events 1 to 48; its eleventh and twelfth digits are event 6.
+    var digits = Array(lines[6])
     digits[10] = digits[10] == "0" ? "1" : "0"
-    lines[5] = String(digits)
+    lines[6] = String(digits)
     try workbench.write(lines.joined(separator: "\n") + "\n", to: Workbench.trace)
     let text = try workbench.orrery("replay raft/steady@1")
     #expect(text.code == 1)

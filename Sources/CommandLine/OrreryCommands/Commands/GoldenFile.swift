@@ -1,6 +1,7 @@
 import Terminal
 import Determinism
 import OrreryPlatform
+import Supervisor
 import Traces
 
 /// The file that keeps the golden run of a scenario and seed.
@@ -37,8 +38,9 @@ struct GoldenFile {
   }
 
   /// Records a run in place of what was recorded before.
-  func write(_ digests: ChunkedLog<UInt64>) throws(CommandFailure) {
-    let trace = GoldenTrace(scenario: scenario, seed: seed, digests: digests)
+  func write(_ digests: ChunkedLog<UInt64>, ofPrograms: Bool) throws(CommandFailure) {
+    var trace = GoldenTrace(scenario: scenario, seed: seed, digests: digests)
+    trace.kernelRevision = ofPrograms ? KernelRevision.current : nil
     try OutputFile.write(trace.text, to: path)
   }
 }

@@ -82,21 +82,42 @@ struct ReplayCommand {
     _ record: RunRecord, with recorded: GoldenTrace?, at golden: GoldenFile, files: ServerFiles
   ) throws(CommandFailure) -> ExitCode {
     let (file, seed, digests) = (files.file, record.outcome.seed, record.recorder.digests)
-    if context.arguments.has(.record) { return try write(digests, to: golden) }
+    if context.arguments.has(.record) { return try write(digests, of: file, to: golden) }
     // A user who names a digest wants this very run, whatever the reason for another one.
     if let expected = context.arguments[.expectDigest], expected != record.outcome.digest.value {
       return tell(record.outcome, expected: Digest(resuming: expected))
     }
-    if let position = recorded?.firstDivergence(from: digests) {
+    guard let recorded, let position = recorded.firstDivergence(from: digests) else {
+      return try show(record, files: files, hasGolden: recorded != nil)
+    }
+    let revisions: [RevisionChange] = RevisionChange.all(
+      simulator: recorded.simulatorRevision, kernel: recorded.kernelRevision)
+    guard !revisions.isEmpty else {
       return tell(Divergence(event: position, golden: golden.path), file: file, seed: seed)
     }
-    return try show(record, files: files, hasGolden: recorded != nil)
+    let code: ExitCode = try show(record, files: files, hasGolden: false)
+    tell(revisions, of: golden, in: file)
+    return .worst([code, .inconclusive])
   }
 
-  private func write(_ digests: ChunkedLog<UInt64>, to golden: GoldenFile) throws(CommandFailure)
-    -> ExitCode
+  /// Says that a golden run tells nothing about this one, because the seed meant something else then.
+  private func tell(_ revisions: [RevisionChange], of golden: GoldenFile, in file: ScenarioFile) {
+    let clauses: [String] = revisions.map(\.clause)
+    guard !context.options.wantsJSON else {
+      return context.print(
+        StableJSON.line(OtherRevisionRecord(path: golden.path, changes: clauses)))
+    }
+    context.print(context.palette.apply(.caution, to: "ANOTHER REVISION  \(golden.path)"))
+    for clause in clauses { context.print("  " + clause) }
+    context.hint(
+      "the runs cannot be compared; to record this one:\n"
+        + "  \(CommandText.replay(file.reference, seed: golden.seed)) --record")
+  }
+
+  private func write(_ digests: ChunkedLog<UInt64>, of file: ScenarioFile, to golden: GoldenFile)
+    throws(CommandFailure) -> ExitCode
   {
-    try golden.write(digests)
+    try golden.write(digests, ofPrograms: file.runsPrograms)
     context.print("wrote \(golden.path) (\(TextLayout.counted(digests.count, noun: "event")))")
     return .clean
   }
@@ -181,7 +202,7 @@ struct ReplayCommand {
       let text = "ANOTHER RUN  digest \(outcome.digest), expected \(expected)"
       context.print(context.palette.apply(.failure, to: text))
       context.hint(
-        "  two processes of this build agree: another build, or a change of code or scenario")
+        "  two processes of this build agree: another release, or a change of code or scenario")
     }
     return .nondeterminism
   }
@@ -269,6 +290,13 @@ struct DivergenceRecord: Encodable {
   let there: String?
   var first_call: [String]?
   var first_log_line: [String]?
+}
+
+/// The machine form of a golden run that another revision has recorded.
+struct OtherRevisionRecord: Encodable {
+  let kind: String = "other-revision"
+  let path: String
+  let changes: [String]
 }
 
 /// The machine form of a run with another digest than expected.

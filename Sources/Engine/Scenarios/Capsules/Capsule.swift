@@ -1,3 +1,4 @@
+import Determinism
 import Text
 
 /// What a scenario file says about one run that broke something, so that the run can be had again.
@@ -6,6 +7,9 @@ import Text
 /// the seed, and needs no other file. It outlives the scenario that it comes from and changes in how faults
 /// are drawn.
 public struct Capsule: Hashable, Sendable {
+  /// How many seeds search for the bug if the capsule's own no longer gives the run to which its times were fitted.
+  package static let seedsUnderAnotherRevision: UInt64 = 2_000
+
   /// The seed of the run.
   public let seed: UInt64
   /// The property that it violates.
@@ -20,6 +24,8 @@ public struct Capsule: Hashable, Sendable {
   public let origin: String
   /// The fingerprint of the program that made the capsule, if one did.
   public let build: String?
+  /// The revision of the simulator under which the seed gives that run.
+  package private(set) var simulatorRevision: Int = SimulatorRevision.current
   /// What the run depended on, if it is one of external programs; older capsules do not say.
   package private(set) var programs: ProgramRecord?
   /// Measured only for external programs, whose runs are too costly to try many seeds without need.
@@ -62,6 +68,9 @@ public struct Capsule: Hashable, Sendable {
     events = try section.required("events").integer()
     origin = try section.required("from").string()
     build = try section.optional("build")?.string()
+    simulatorRevision =
+      try section.optional(SimulatorRevision.key)?.integer(in: 1...1_000_000)
+      ?? SimulatorRevision.first
     programs = try ProgramRecord.read(in: &section)
     failureRate = try section.optional(FailureRate.key)?.object(FailureRate.init(section:))
   }
@@ -78,7 +87,8 @@ public struct Capsule: Hashable, Sendable {
         ("from", JSON5Value(made: .string(origin))),
       ] + (build.map { [("build", JSON5Value(made: .string($0)))] } ?? [])
     let rate: [(String, JSON5Value)] = failureRate.map { [(FailureRate.key, $0.section)] } ?? []
-    return .object(of: members + rate + (programs?.members ?? []))
+    let revision: [(String, JSON5Value)] = [(SimulatorRevision.key, .integer(simulatorRevision))]
+    return .object(of: members + revision + rate + (programs?.members ?? []))
   }
 }
 

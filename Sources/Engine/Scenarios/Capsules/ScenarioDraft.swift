@@ -76,6 +76,8 @@ extension Scenario {
     let script =
       drawn.entries.map(JSON5Value.init(scripting:)) + varied.scriptSteps
       + (placed ?? []).map(JSON5Value.init(scripting:))
+    // Even an empty section can give the run another event.
+    guard !script.isEmpty || fixed[["faults"]] != nil else { return ScenarioDraft(fixed) }
     faults.append(("script", JSON5Value(made: .array(script))))
     return ScenarioDraft(fixed.setting("faults", to: .object(of: faults)))
   }

@@ -1,10 +1,9 @@
 import Exploration
+import OrreryBase
 import OrreryPlatform
-import ProtocolKit
 import ProtocolKit
 import Reporting
 import Scenarios
-import Supervisor
 import Terminal
 
 /// What an earlier campaign found, to tell what is new.
@@ -12,8 +11,8 @@ struct Baseline {
   private let path: String
   /// The known findings in the order of the file; `subject` is nil if no record of the finding has one.
   private var known: [(signature: String, subject: Record.Subject?)] = []
-  /// The revisions of the simulated kernel under which its external programs ran.
-  private var revisions: [Int] = []
+  /// The other revisions under which its campaigns ran.
+  private var revisions: [RevisionChange] = []
 
   /// A line of a results file, as far as it matters here.
   private struct Record: Decodable {
@@ -45,9 +44,7 @@ struct Baseline {
             + "  a baseline is a file that --results wrote\n")
       }
       if record.kind == "header", let header = StableJSON.read(line, as: CampaignHeader.self) {
-        revisions +=
-          header.programs?.values.map(\.kernel_revision)
-          ?? (header.allow == nil ? [] : [KernelRevision.first])
+        revisions += header.revisionChanges
       }
       // A file may hold several campaigns, and one that was gone on with finds some things again.
       guard let signature = record.signature else { continue }
@@ -114,13 +111,9 @@ struct Baseline {
           "\(signature)  \(state == "not-seen" ? "not seen again" : state) since \(path)")
       }
     }
-    let clause: String? = revisions.sorted().lazy.compactMap {
-      ProgramChanges.clause(forRevision: $0, present: KernelRevision.current)
-    }.first
-    guard let clause, !AllowedCommands.all.isEmpty, states.last?.1 == "not-seen" else { return }
-    StandardError.write(
-      "\(Program.name): a finding of \(path) that was not seen again need not be fixed\n  \(clause)\n"
-    )
+    guard !unseen.isEmpty else { return }
+    RunChanges(revisions: revisions.withoutRepeats)
+      .warn("a finding of \(path) that was not seen again need not be fixed")
   }
 }
 

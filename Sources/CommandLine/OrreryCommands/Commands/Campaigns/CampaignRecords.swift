@@ -10,6 +10,8 @@ import Text
 struct CampaignHeader: Codable {
   var schema = ResultsSchema.current
   var kind = "header"
+  /// The revision of the simulator that made its runs; absent for the first.
+  let simulator_revision: Int?
   /// The names of its scenarios.
   let scenarios: [String]
   /// The words by which they were given, settings included.
@@ -43,6 +45,7 @@ struct CampaignHeader: Codable {
   let test: TestReplayCommand?
 
   init(_ files: [ScenarioFile], extent: CampaignExtent, options: CampaignOptions) {
+    simulator_revision = SimulatorRevision.current
     scenarios = files.map(\.scenario.name)
     references = files.map(\.reference)
     self.files = files.map(\.path)

@@ -17,7 +17,7 @@ struct MergeCommand {
       parts.append(try RecordedCampaign(path))
     }
     try requireOneCampaign(parts)
-    Self.warnOfOtherPrograms(in: parts)
+    Self.warnOfChanges(in: parts)
     for part in parts where part.followsOthers {
       try part.requireNoHiddenFinding()
       StandardError.write(
@@ -62,7 +62,11 @@ struct MergeCommand {
   }
 
   /// The findings of every part are true, but a seed may repeat only where its part ran.
-  private static func warnOfOtherPrograms(in parts: [RecordedCampaign]) {
+  private static func warnOfChanges(in parts: [RecordedCampaign]) {
+    for part in parts {
+      RunChanges(revisions: part.header.revisionChanges)
+        .warn("the seeds in \(part.path) may give other runs here")
+    }
     guard let recorded = parts.first(where: { $0.header.programs != nil }) else { return }
     for part in parts {
       part.header.warnOfChanges(

@@ -131,14 +131,17 @@ struct RecordedCampaign {
         badInput: "\(path):\(start):1: error: \(files[place].path) has changed since this campaign "
           + "began\n  undo the change, or start a new file\n")
     }
-    header.warnOfChanges(in: wanted, heading: "since the campaign in \(path) began")
+    let heading: String = "since the campaign in \(path) began"
+    RunChanges(revisions: header.revisionChanges).warn(heading)
+    header.warnOfChanges(in: wanted, heading: heading)
     guard let witness = record?.standing.witness else { return }
     var worker = try SoleWorker(in: ProcessWorkers(files))
     let (place, seed) = (witness.run.scenario, witness.run.seed)
     guard try worker.outcome(of: place, seed: seed).answer?.digest == witness.digest else {
       throw CommandFailure(
         badInput: "\(path):\(start):1: error: the runs differ from those recorded here\n"
-          + "  the code has changed: start a new file\n")
+          + (header.revisionChanges.isEmpty
+            ? "  the code has changed" : "  they are of another revision") + ": start a new file\n")
     }
   }
 }

@@ -5,7 +5,6 @@ import OrreryWorkers
 import Reporting
 import Scenarios
 import Simulation
-import Supervisor
 import Terminal
 
 /// Runs capsules again and says of each whether what it keeps is mended.
@@ -19,8 +18,8 @@ struct CapsuleReplay {
   private static let expensiveNeighbourCount: Int = 20
 
   /// Those seeds, for a capsule with a seed of its own.
-  static func neighbours(of seed: UInt64) -> [UInt64] {
-    (0..<neighbourCount).compactMap(CampaignSeeds.drawn(from: seed).seed)
+  static func neighbours(of seed: UInt64, count: UInt64 = neighbourCount) -> [UInt64] {
+    (0..<count).compactMap(CampaignSeeds.drawn(from: seed).seed)
   }
 
   let context: CommandContext
@@ -51,7 +50,7 @@ struct CapsuleReplay {
     var isDetailPreformatted: Bool = false
     /// The scenario, and the run that still fails.
     var failure: (file: ScenarioFile, outcome: Outcome)?
-    /// How external programs and their surroundings differ from the record, if the run is another one.
+    /// How the revisions, external programs and their surroundings differ from the record, if the run is another one.
     var changes: [String] = []
 
     /// The same for reports of a campaign.
@@ -125,14 +124,17 @@ struct CapsuleReplay {
     let jobs = ProcessInfo.processInfo.activeProcessorCount
     var team = try WorkerTeam(of: jobs, in: ProcessWorkers([file]))
     let own = try team.outcomes(of: [capsule.seed], named: file.scenario.name)[0]
-    let changes: ProgramChanges? = file.programChanges(behind: own)
-    // Under another kernel the seed may well meet another bug first.
+    let changes: RunChanges? = file.changes(behind: own)
+    let isMoved: Bool = changes?.revisions.isEmpty == false
+    // Under another revision the seed may well meet another bug first.
     let endsSearch = { (outcome: Outcome) -> Bool in
-      changes?.kernel == nil ? outcome.finding != nil : capsule.isShown(by: outcome)
+      isMoved ? capsule.isShown(by: outcome) : outcome.finding != nil
     }
-    let outcomes: [Outcome] =
-      try [own]
-      + (endsSearch(own) ? [] : neighbours(of: own, in: file, team: &team, until: endsSearch))
+    var outcomes: [Outcome] = [own]
+    if !endsSearch(own) {
+      outcomes += try neighbours(
+        of: own, in: file, isMoved: isMoved, team: &team, until: endsSearch)
+    }
     let failing: Outcome? =
       outcomes.first(where: endsSearch) ?? outcomes.first { $0.finding != nil }
     var result: Result =
@@ -161,7 +163,7 @@ struct CapsuleReplay {
   /// A program that hangs breaks no property either, so its own seed and most others must have shown that they hold.
   private static func mended(
     _ path: String, capsule: Capsule, after outcomes: [Outcome], in file: ScenarioFile,
-    despite changes: ProgramChanges?
+    despite changes: RunChanges?
   ) -> Result {
     let undecided: [Outcome] = file.runsPrograms ? outcomes.filter { $0.verdict != .valid } : []
     if let first = undecided.first,
@@ -186,10 +188,11 @@ struct CapsuleReplay {
   }
 
   /// Why clean runs show no fix, and what to do; the times in a capsule are fitted to the run that it records.
-  private static func doubt(about capsule: Capsule, after changes: ProgramChanges) -> String? {
-    if changes.kernel != nil {
-      return "the kernel's revision differs, which may hide the bug. Fuzz the scenario to find it "
-        + "again; if it is fixed, write kernel_revision: \(KernelRevision.current) in the capsule section"
+  private static func doubt(about capsule: Capsule, after changes: RunChanges) -> String? {
+    if !changes.revisions.isEmpty {
+      let lines: String = changes.revisions.map(\.acceptance).joined(separator: " and ")
+      return "the capsule is of another revision, which may hide the bug. Fuzz its scenario to "
+        + "find it again; if it is fixed, write \(lines) in the capsule section"
     }
     // Other seeds speak for a changed program only if some of them showed the bug.
     if !changes.machine.isEmpty, changes.programs.isEmpty || capsule.failureRate?.failed ?? 0 == 0 {
@@ -219,7 +222,7 @@ struct CapsuleReplay {
 
   /// The runs of a scenario with seeds drawn from that of a run, up to the first that ends the search.
   private func neighbours(
-    of own: Outcome, in file: ScenarioFile, team: inout WorkerTeam<ProcessWorkers>,
+    of own: Outcome, in file: ScenarioFile, isMoved: Bool, team: inout WorkerTeam<ProcessWorkers>,
     until endsSearch: (Outcome) -> Bool
   ) throws(CommandFailure) -> [Outcome] {
     var seeds = Self.neighbours(of: own.seed)
@@ -231,6 +234,8 @@ struct CapsuleReplay {
         let found: String = own.finding == nil ? "nothing" : "something else"
         StandardError.write("the capsule's own seed finds \(found); trying \(seeds.count) others\n")
       }
+    } else if isMoved {
+      seeds = Self.neighbours(of: own.seed, count: Capsule.seedsUnderAnotherRevision)
     }
     var outcomes: [Outcome] = []
     for start in stride(from: 0, to: seeds.count, by: team.count) {

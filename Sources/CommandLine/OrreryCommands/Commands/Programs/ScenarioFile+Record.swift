@@ -45,16 +45,20 @@ extension ScenarioFile {
   }
 
   /// What has changed since a capsule was made, given the run of its seed; nil if that is the recorded run.
-  func programChanges(behind outcome: Outcome) -> ProgramChanges? {
+  func changes(behind outcome: Outcome) -> RunChanges? {
     guard let capsule = scenario.capsule, outcome.seed == capsule.seed,
       outcome.digest.description != capsule.digest
     else { return nil }
-    return programRecord.map { ProgramChanges(from: capsule.programs, to: $0) }
+    let kernel: Int? =
+      runsPrograms ? capsule.programs?.kernel_revision ?? KernelRevision.first : nil
+    return RunChanges(
+      revisions: RevisionChange.all(simulator: capsule.simulatorRevision, kernel: kernel),
+      from: capsule.programs, to: programRecord)
   }
 
   /// Says on stderr why the run of a capsule's seed may be another one than it records.
   func warnIfMoved(_ outcome: Outcome) {
-    programChanges(behind: outcome)?.warn("this is not the run that the capsule records")
+    changes(behind: outcome)?.warn("this is not the run that the capsule records")
   }
 }
 
@@ -77,10 +81,10 @@ struct RecordedRunReport: Encodable {
 }
 
 extension CampaignHeader {
-  /// Says on stderr what had changed when the runs of another header of the same campaign were made.
+  /// Says on stderr how the programs had changed when the runs of another header of the same campaign were made.
   func warnOfChanges(in later: CampaignHeader, heading: String) {
     for (scenario, record) in (later.programs ?? [:]).sorted(by: { $0.key < $1.key }) {
-      ProgramChanges(from: programs?[scenario], to: record).warn(heading)
+      RunChanges(from: programs?[scenario], to: record).warn(heading)
     }
   }
 }

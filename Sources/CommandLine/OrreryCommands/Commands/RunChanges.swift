@@ -1,11 +1,9 @@
 import Scenarios
-import Supervisor
 import Terminal
 
-/// How the kernel, the programs and the environment differ from those that a capsule or results record.
-struct ProgramChanges {
-  /// The recorded revision of the simulated kernel and the present one, as a clause; nil if they are the same.
-  let kernel: String?
+/// How the revisions, the programs and the environment differ from those that a capsule or results record.
+struct RunChanges {
+  let revisions: [RevisionChange]
   /// A clause for each program or file that has changed.
   private(set) var programs: [String] = []
   /// A clause for each recorded variable or limit that is different or missing here.
@@ -15,12 +13,13 @@ struct ProgramChanges {
   /// A clause for each recorded trait of the real machine that is different here.
   private(set) var machine: [String] = []
 
-  /// Compares two records; a file without one is of the first revision, and says nothing else.
-  init(from recorded: ProgramRecord?, to present: ProgramRecord) {
-    kernel = Self.clause(
-      forRevision: recorded?.kernel_revision ?? KernelRevision.first,
-      present: present.kernel_revision)
-    guard let recorded else { return }
+  /// Compares two records of external programs, if there are both.
+  init(
+    revisions: [RevisionChange] = [], from recorded: ProgramRecord? = nil,
+    to present: ProgramRecord? = nil
+  ) {
+    self.revisions = revisions
+    guard let recorded, let present else { return }
     for (name, old) in recorded.fingerprints.sorted(by: <) where present.fingerprints[name] != old {
       let isGone: Bool = present.fingerprints[name] == nil
       programs.append("\(PrintableText(name)) \(isGone ? "is missing or unused" : "has changed")")
@@ -37,17 +36,12 @@ struct ProgramChanges {
     }
   }
 
-  static func clause(forRevision recorded: Int, present: Int) -> String? {
-    recorded == present
-      ? nil : "the simulated kernel's revision was \(recorded), and is \(present) here"
-  }
-
   private static func clause(for name: String, from old: String?, to new: String?) -> String {
     let texts: [String] = [old, new].map { $0?.isEmpty == true ? "empty" : $0 ?? "not set" }
     return PrintableText("\(name) was \(texts[0]), and is \(texts[1]) here").description
   }
 
-  var all: [String] { [kernel].compactMap(\.self) + programs + lost + added + machine }
+  var all: [String] { revisions.map(\.clause) + programs + lost + added + machine }
 
   /// Writes them to stderr below a heading, if there are any.
   func warn(_ heading: String) {
