@@ -146,8 +146,7 @@ runs:
           if [[ $text =~ $plain && ! $text =~ $assignment ]]; then eval "set -- $text"; else set -- bash -eo pipefail -c "$text"; fi
           orrery test "${words[@]}" --output "$reports/report.html" -- "$@" || status=$?
         else
-          # The input `version` may name a release that has only --page, the older spelling of --output.
-          orrery fuzz "${words[@]}" --allow-scenario --page "$reports/report.html" || status=$?
+          orrery fuzz "${words[@]}" --allow-scenario --output "$reports/report.html" || status=$?
         fi
         echo "exit-code=$status" >>"$GITHUB_OUTPUT"
         # An artifact would leave out the hidden files of a server's data, and lose their modes.

@@ -93,7 +93,7 @@ import Testing
     #expect(ablation.untried.isEmpty && ablation.trials.count + ablation.together.count == 12)
     #expect(ablation.withTogether == 6 && ablation.withoutTogether == 6)
     let needed = ablation.trials.filter { $0.role == .needed }
-    #expect(needed.allSatisfy { $0.with == 6 && $0.tally?.tries == 16 && $0.without == 0 })
+    #expect(needed.allSatisfy { $0.with == 16 && $0.tries == 16 && $0.without == 0 })
   }
 
   @Test func `what only shifts the course of this run is not needed`() {
@@ -112,13 +112,13 @@ import Testing
 
   @Test func `where neighbours pass with everything, nothing is called needed`() {
     let ablation = ablation(Rule(faults: [7], unluckyNeighbours: .max))
-    #expect(ablation.trials.allSatisfy { $0.with == 0 && $0.tally?.tries ?? 0 > 6 })
+    #expect(ablation.trials.allSatisfy { $0.with == 0 && $0.tries > 6 })
     #expect(ablation.items(.unclear).contains(.fault(7)) && ablation.items(.needed).isEmpty)
   }
 
   @Test func `sampling goes on until a rare violation is decided`() {
     let trial = ablation(Rule(faults: [7], unluckyNeighbours: 30)).trials.first
-    #expect(trial?.item == .fault(7) && trial?.role == .needed && trial?.tally?.tries == 46)
+    #expect(trial?.item == .fault(7) && trial?.role == .needed && trial?.tries == 46)
   }
 
   @Test func `faults that ended before the story are tested too`() {

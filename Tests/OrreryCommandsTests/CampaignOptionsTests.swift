@@ -17,7 +17,8 @@ struct CampaignOptionsTests {
   }
 
   @Test func `the options of fuzz become fields`() throws {
-    let read = try options("fuzz a --seeds 3..9 --part 2/4 --out d --fail-on new --lcov l --jobs 5")
+    let read = try options(
+      "fuzz a --seeds 3..9 --part 2/4 --results d/ --fail-on new --lcov l --jobs 5")
     #expect(read.seeds == .range(3...9) && read.jobs == 5 && read.policy == .new)
     #expect(read.resultsPath == "d/part-2.jsonl" && read.measuresCoverage)
     #expect(CampaignLimits(read, resuming: nil) == CampaignLimits())

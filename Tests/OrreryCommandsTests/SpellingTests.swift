@@ -68,42 +68,24 @@ struct SpellingTests {
   }
 
   @Test(arguments: [
-    ("check h --timeout 5s", "check h --for 5s"), ("exhaust m --timeout=5s", "exhaust m --for 5s"),
-    ("check h --page -", "check h --output -"), ("exhaust m --page p", "exhaust m -o p"),
-    ("fuzz s --page p", "fuzz s --output p"), ("merge r --page p", "merge r -o p"),
-    ("fuzz s --out d", "fuzz s --results d/"), ("run s --seed 7", "run s --replay 7"),
+    ("run s --seed 7", "run s --replay 7"),
     ("replay s --seed 7", "replay s --replay 7"), ("logs s --seed 7", "logs s --replay 7"),
   ])
-  func `an old spelling means the same as the new one`(old: String, new: String) throws {
+  func `--seed names one run, as --replay does`(old: String, new: String) throws {
     let (before, after) = (try arguments(old), try arguments(new))
     #expect(!before.values.isEmpty && before.positionals == after.positionals)
     #expect(before.values == after.values.filter { $0.key != "replay" })
   }
 
-  @Test func `an old spelling is in no help, manual page or completion`() {
-    let scripts = [CompletionScript.bash(), FishCompletions.text().replacing("-l ", with: "--")]
-    let pages = Self.verbs.flatMap {
-      [HelpText().page(about: $0), ManualPage.text(about: $0).replacing("\\-", with: "-")]
-    }
-    for text in scripts + pages {
-      let words = text.split { !$0.isLetter && $0 != "-" }
-      #expect(Set(words).isDisjoint(with: ["--timeout", "--page", "--out"]))
-    }
+  @Test func `the help of a verb for one run shows only --replay`() {
     #expect(!HelpText().page(about: .run).contains("--seed"))
-    #expect(scripts[0].contains("run--replay)"))
-  }
-
-  @Test func `a page may have any name under an old spelling`() throws {
-    #expect(try arguments("fuzz s --page p.json")[.page] == "p.json")
-    #expect(try arguments("report s@1 --output p.json")[.output] == "p.json")
+    #expect(CompletionScript.bash().contains("run--replay)"))
   }
 
   @Test(arguments: [
-    ("check h --timeout 1s --for 2s", "--timeout and --for are the same option; give --for once"),
-    ("merge r -o a --page b", "--output and --page are the same option; give --output once"),
-    ("check h --timeout 0s", "--timeout must be longer than zero"),
+    ("fuzz s --part 1/2 --shard 1/2", "--part and --shard are the same option; give --part once"),
+    ("report s@1 -o p.json", "--output writes an HTML page, not a .json file; name a .html file"),
     ("check h --for 0s", "--for must be longer than zero"),
-    ("fuzz s --timeout 1s", "unknown option --timeout; did you mean --for?"),
     ("run s --replay 1 --seed 1", "--replay and --seed exclude each other; omit one of them"),
     ("fuzz s --replay 1 --runs 2", "--replay and --runs exclude each other; omit one of them"),
     ("why s@1 --replay 1", "SCENARIO@SEED and --replay exclude each other; omit one of them"),

@@ -160,7 +160,7 @@ def test_a_crash_strikes_between_file_operations_that_take_no_time(lab, mark, ca
 @pytest.mark.parametrize("options", [{}, {"preemption": True, "failpoints": True}])
 def test_coverage_names_what_needs_faults_and_moves_no_run(lab, options):
     build(lab, "cc", LEDGER)
-    plain, covered = (fuzz(lab, 0, {}, faults=[CRASH], flags=f"--runs 4 --page {name}", **options)
+    plain, covered = (fuzz(lab, 0, {}, faults=[CRASH], flags=f"--runs 4 --output {name}", **options)
                       for name in ["plain.html", "covered.html --lcov out.info"])
     assert "2 3 1 bank" in covered and "bank" not in plain
     pages = [(lab.folder / f"{name}.html").read_text() for name in ["plain", "covered"]]

@@ -34,7 +34,7 @@ def test_a_page_begins_with_the_story_and_hides_the_plugins_reference(lab):
     lab.write("s.json5", json.dumps(scenario))
     reference = "s.json5?clients.runner=" + json.dumps(words)
     lab.orrery(f"report '{reference}@1' --allow-scenario -o run")
-    lab.orrery(f"fuzz '{reference}' --allow-scenario --seeds 1..1 --jobs 1 --page campaign", 1)
+    lab.orrery(f"fuzz '{reference}' --allow-scenario --seeds 1..1 --jobs 1 --output campaign", 1)
     run, campaign = ((lab.folder / name).read_text() for name in ("run", "campaign"))
     for html in run, campaign:
         assert "clients.runner" not in html and "pytest 'test_c.py::test_a[b]' -x --orrery-replay 0x1" in html

@@ -161,7 +161,7 @@ def test_unmarked(cluster): pass
     assert "clients.runner" not in output and "orrery replay" not in output, output
 
 
-@pytest.mark.parametrize("option", ["--orrery-runs=1", "--orrery-seed=1"])
+@pytest.mark.parametrize("option", ["--orrery-runs=1", "--orrery-replay=1"])
 @pytest.mark.slow
 def test_verdicts_do_not_depend_on_wording(run, lab, monkeypatch, option):
     lab.write("reworder", REWORDER.format(python=sys.executable, program=program()))

@@ -78,13 +78,10 @@ def test_a_failing_seed_goes_first_until_enough_fresh_ones_have_passed(run, call
     assert "--for=120000ms --jobs=3" in search and "--runs" not in search
 
 
-def test_a_replay_has_two_spellings_that_exclude_each_other(run, calls):  # noqa: F811
-    for option in "--orrery-replay=7", "--orrery-seed=7":
-        run(MARKED, option)
-        call = calls()[0]
-        assert " run " in call and "0x7" in call, call
-    both = outer_pytest("--orrery-replay=7", "--orrery-seed=7", stderr=subprocess.PIPE, text=True)
-    assert "are the same option" in both.communicate()[1] and both.returncode == pytest.ExitCode.USAGE_ERROR
+def test_a_replay_runs_its_seed(run, calls):  # noqa: F811
+    run(MARKED, "--orrery-replay=7")
+    call = calls()[0]
+    assert " run " in call and "0x7" in call, call
 
 
 def test_lines_fit_and_their_commands_run(run, calls, monkeypatch):  # noqa: F811
@@ -130,7 +127,7 @@ def test_a_terminal_shows_progress_and_what_ctrl_c_has_ended(lab, calls, monkeyp
 def test_a_timeout_counts_the_runs_and_not_the_prompt(run, calls, monkeypatch):  # noqa: F811
     monkeypatch.setenv("AT_PROMPT", "3")
     monkeypatch.setenv("WAITS", SEED)
-    output = run(MARKED, "--timeout=2", "--orrery-seed=1")
+    output = run(MARKED, "--timeout=2", "--orrery-replay=1")
     assert "= 1 failed" in output and "Timeout" in output and len(calls()) == 2, output
 
 
@@ -143,7 +140,7 @@ def test_loss(cluster, ask):
     cluster.power_loss("db", lasts=1)
     cluster.wait_until_healed()
     assert ask() == "1"
-""", "--orrery-seed=1", "--orrery-capsule", "--orrery-for=1s", "--orrery-jobs=1")
+""", "--orrery-replay=1", "--orrery-capsule", "--orrery-for=1s", "--orrery-jobs=1")
     assert "test_loss --orrery-replay 0x1" in (tmp_path / re.search("^report +(.*)", output, re.M)[1]).read_text()
     capsule = re.search("^capsule git add (.*)", output, re.M)[1]
     assert not re.search('"/', (tmp_path / capsule).read_text())

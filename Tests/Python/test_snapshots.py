@@ -379,7 +379,7 @@ def test_seeds_share_their_boot_and_nothing_after_it(lab):
 def test_a_campaign_with_shared_boots_can_be_split_and_merged(lab):
     scenario(lab, "snapshot(); assert os.urandom(1)[0] < 128")
     for part in [1, 2]:
-        fuzz(lab, f"--runs 16 --part {part}/2 --out {part}.jsonl --no-story", 1)
+        fuzz(lab, f"--runs 16 --part {part}/2 --results {part}.jsonl/ --no-story", 1)
     outputs = fuzz(lab, "--runs 16 --no-story --json", 1, mode="off"), lab.orrery("merge 1.jsonl 2.jsonl --json", 1)
     assert [lab.report(output)["runs"] for output in outputs] == [16, 16]
     whole, merged = map(lab.finding, outputs)
@@ -409,7 +409,7 @@ def test_a_later_snapshot_keeps_the_ids_of_segments(lab):
 @pytest.mark.slow
 def test_a_capsule_shrunk_from_snapshots_replays_from_the_start(lab):
     scenario(lab, BUSY.format(1), runs_per_boot=1, faults={"script": FAULTS})
-    text = lab.orrery("shrink s.json5@1 --allow-scenario --jobs 1 --budget 8s", ORRERY_SNAPSHOTS="log")
+    text = lab.orrery("shrink s.json5@1 --allow-scenario --jobs 1 --for 8s", ORRERY_SNAPSHOTS="log")
     assert "snapshot 0 restored" in text and "does not replay" not in text and "crash" in text and "pause" not in text
 
 

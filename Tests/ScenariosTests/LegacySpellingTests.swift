@@ -112,16 +112,14 @@ import Text
     ("system.servers=7", [5, 2]), ("system.options.storages=1", [4, 1]), ("size=6", [4, 2]),
     ("system.options.storages=6&system.servers=9", [3, 6]), ("system.roles.server=5", [5, 2]),
   ])
-  func `settings and axes of either spelling change files of either`(
+  func `settings and axes of either spelling change a legacy file`(
     settings: String, groups: [Int]
   ) throws {
     let axes =
       #"axes: { size: { means: "m", step: 1, up_to: 9, set: { "system.servers": "$" } } }"#
-    for system in [Self.locks, #"protocol: "locks", roles: { server: 3, storage: 2 }"#] {
-      let changed = try scenario(system, rest: axes, settings: settings)
-      #expect(changed.cluster.groups.map(\.count) == groups)
-      #expect(changed.name == "n?" + settings)
-    }
+    let changed = try scenario(Self.locks, rest: axes, settings: settings)
+    #expect(changed.cluster.groups.map(\.count) == groups)
+    #expect(changed.name == "n?" + settings)
   }
 
   @Test(arguments: [
@@ -149,8 +147,7 @@ import Text
     )
     let current = #"protocol: "raft", roles: { server: 3 }"#
     #expect(try scenario(current, settings: "clients.count=1").deprecationWarning == nil)
-    let warning = try scenario(current, settings: "system.servers=5").deprecationWarning
-    #expect(warning?.hasSuffix("write system.roles.server=5; remove system.servers") == true)
+    #expect(throws: ScenarioError.self) { try scenario(current, settings: "system.servers=5") }
   }
 
   @Test func `errors point at what the file says`() {

@@ -13,7 +13,7 @@ simulation:
   script:
     - orrery doctor --require-servers
     - orrery fuzz simulation/swarm.json5 --allow-scenario --for 4m
-      --seed-from "$CI_COMMIT_SHA" --results findings.jsonl --junit junit.xml --page report.html
+      --seed-from "$CI_COMMIT_SHA" --results findings.jsonl --junit junit.xml --output report.html
   artifacts:
     when: always
     paths: [findings.jsonl, report.html, .orrery/runs/]

@@ -77,7 +77,7 @@ class Campaign:
         shutil.rmtree(self.home / ".orrery/runs", ignore_errors=True)
         with contextlib.suppress(OSError):
             (self.home / "logs").unlink()
-        if seed := self.config.option.orrery_seed:
+        if seed := self.config.option.orrery_replay:
             return self.replay(seed)
         if self.config.getoption("cacheclear", False):
             subject.seeds.save([])
@@ -171,7 +171,7 @@ class Campaign:
             raise NoVerdict(f"orrery exited with code {output.code}\n\n{text}")
         if finding["property"] == "cluster-starts":
             raise NoVerdict(f"the cluster did not start\n\n{text}")
-        if self.config.option.usepdb and not self.config.option.orrery_seed:
+        if self.config.option.usepdb and not self.config.option.orrery_replay:
             self.debug(seed)
         if self.config.option.orrery_capsule and not hasattr(self.item, "first_seed"):
             text += "\n" + _capsule.save(self.subject, seed, self.progress)

@@ -38,7 +38,6 @@ def duration(text: str) -> float:
 def pytest_addoption(parser: pytest.Parser) -> None:
     add = parser.getgroup("orrery", "deterministic simulation").addoption
     add("--orrery-replay", type=seed, metavar="SEED", help="Replay this seed; breakpoint() stops in it.")
-    add("--orrery-seed", type=seed, metavar="SEED", help=argparse.SUPPRESS)  # The older spelling of --orrery-replay.
     add("--orrery-runs", type=count, metavar="N", help="Make N runs of each test, whatever its mark says.")
     add("--orrery-for", type=duration, metavar="DURATION", help="Give each test this much real time, such as 90s.")
     add("--orrery-jobs", type=count, metavar="N", help="Use N workers (default: one per core; under xdist, one).")
@@ -50,12 +49,6 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "orrery(scenario, runs=10): run the test in a simulated cluster, for each seed")
-    option = config.option
-    if option.orrery_replay:
-        if option.orrery_seed:
-            raise pytest.UsageError("--orrery-seed and --orrery-replay are the same option; give --orrery-replay once")
-        # The seed moves, so that a process which inherits these options does not find it under both names.
-        option.orrery_seed, option.orrery_replay = option.orrery_replay, None
     if "ORRERY_CONTROL" not in os.environ:
         setattr(config, SESSION, Session(config))
 

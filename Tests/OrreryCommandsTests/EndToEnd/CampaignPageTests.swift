@@ -1,6 +1,6 @@
 import Testing
 
-/// `--page` of a campaign: every finding with its story, in one file.
+/// `--output` of a campaign: every finding with its story, in one file.
 @Suite(.needsAllFamilies) struct CampaignPageTests {
   /// A short run, since the reruns behind a story may take a thousand times its events.
   private static let campaign =
@@ -11,8 +11,8 @@ import Testing
   init() throws { workbench = try Workbench() }
 
   @Test func `a finding links to its story, also after a merge`() throws {
-    #expect(try workbench.orrery("\(Self.campaign) --page a.html --out parts").code == 1)
-    #expect(try workbench.orrery("merge parts --page b.html").code == 1)
+    #expect(try workbench.orrery("\(Self.campaign) --output a.html --results parts/").code == 1)
+    #expect(try workbench.orrery("merge parts --output b.html").code == 1)
     for page in [try workbench.read("a.html"), try workbench.read("b.html")] {
       let signature = try #require(page.firstMatch(of: #/<a href="#(F-\w+)">story</#)).1
       #expect(page.contains("<article id=\"\(signature)\">") && page.contains("<li data-event="))
@@ -23,7 +23,7 @@ import Testing
   }
 
   @Test func `without stories the page has no script`() throws {
-    #expect(try workbench.orrery("\(Self.campaign) --page a.html --no-story").code == 1)
+    #expect(try workbench.orrery("\(Self.campaign) --output a.html --no-story").code == 1)
     let page = try workbench.read("a.html")
     #expect(page.contains(">details</a>") && !page.contains("<script"))
   }

@@ -11,7 +11,7 @@ import Testing
   /// Runs a command as a job on GitHub that asks for every report.
   private func job(_ line: String) throws -> Workbench.Result {
     try workbench.start(
-      "\(line) --junit a.xml --sarif a.sarif --page a.html",
+      "\(line) --junit a.xml --sarif a.sarif --output a.html",
       environment: ["GITHUB_ACTIONS": "true", "GITHUB_STEP_SUMMARY": "summary.md"]
     ).result()
   }

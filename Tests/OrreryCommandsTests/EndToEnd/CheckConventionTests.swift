@@ -173,6 +173,6 @@ import Testing
     let input =
       Self.serial((":f :write", "4"))
       + "{:process 1 :type :invoke :f :read}\n{:process 1 :type :ok :f :read :value \(read)}\n"
-    #expect(try check("- --page -" + options, input).words.contains("-: \(title)<"))
+    #expect(try check("- --output -" + options, input).words.contains("-: \(title)<"))
   }
 }

@@ -35,7 +35,8 @@ import Testing
     #expect(lines.contains("  +-> T0: process 0, line 3: [[:r 1 nil] [:append 2 1]]"))
     #expect(lines.contains("  |   | rw: T1 read key 2 = [] and so missed T0's append of 1"))
     #expect(lines.allSatisfy { $0.count <= 80 })
-    let page = try workbench.orrery("check - --consistency serializable --page -", input: Self.skew)
+    let page = try workbench.orrery(
+      "check - --consistency serializable --output -", input: Self.skew)
     #expect(page.output.contains("A dependency cycle of 2 transactions"))
     #expect(page.output.contains("--consistency serializable"))
   }

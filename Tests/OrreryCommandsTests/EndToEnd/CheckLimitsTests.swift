@@ -28,7 +28,7 @@ import Testing
   func `time is kept by every property`(checker: String) throws {
     let began = Date()
     let result = try workbench.orrery(
-      "check hard.edn --model counter --checker \(checker) --timeout 300ms --memory 4GiB")
+      "check hard.edn --model counter --checker \(checker) --for 300ms --memory 4GiB")
     #expect(result.code == 2, "\(result.output)")
     #expect(result.output.contains("the time was up while judging the history"))
     #expect(Date().timeIntervalSince(began) < 10)
@@ -36,7 +36,7 @@ import Testing
 
   @Test func `memory is kept, whatever takes it`() throws {
     let result = try workbench.orrery(
-      "check hard.edn --model counter --checker sequential --memory 16MiB --timeout 60s",
+      "check hard.edn --model counter --checker sequential --memory 16MiB --for 60s",
       by: Workbench.debugProgram)
     #expect(result.code == 2, "\(result.output)")
     let words = result.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")

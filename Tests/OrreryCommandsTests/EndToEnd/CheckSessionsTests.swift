@@ -26,8 +26,9 @@ import Testing
   }
 
   @Test func `a page and an export show the values`() throws {
-    let page = try workbench.orrery("check - --page -", input: Self.fractured).output
-    let whole = try workbench.orrery("check - --page - --rename a=b", input: Self.fractured).output
+    let page = try workbench.orrery("check - --output -", input: Self.fractured).output
+    let whole = try workbench.orrery("check - --output - --rename a=b", input: Self.fractured)
+      .output
     #expect(page == whole.replacing(" --rename a=b", with: ""))
     let export = try workbench.orrery("check - --export edn", input: Self.fractured).output
     #expect(export.contains("[[:r 9000000000 nil] [:r 1 1]]"))

@@ -57,7 +57,7 @@ import Testing
         "store/unique-ids/1/history.edn\tunique-ids\tinvalid",
       ])
     #expect(try workbench.orrery("check store/g-set/latest").code == 0)
-    #expect(try workbench.orrery("check store --page all.html").code == 64)
+    #expect(try workbench.orrery("check store --output all.html").code == 64)
   }
 
   @Test func `a pass says so if nothing succeeded during the faults`() throws {
@@ -66,7 +66,8 @@ import Testing
     #expect(try words("check idle.edn").contains("no operation succeeded while the nemesis"))
     #expect(try !words("check busy.edn").contains("nemesis"))
     #expect(
-      try words("check busy.edn --page -").contains("<td>start-partition</td><td></td><td>1</td>"))
+      try words("check busy.edn --output -").contains("<td>start-partition</td><td></td><td>1</td>")
+    )
     let nemesis =
       try workbench.orrery("check busy.edn --json").record()["nemesis"] as? [[String: Any]]
     #expect(nemesis?.map { $0["event"] as? Int } == [2, 4])
@@ -98,8 +99,9 @@ import Testing
   }
 
   @Test(arguments: [
-    "check bad.edn --page ./bad.edn", "check bad.edn --page soft", "check soft --page bad.edn",
-    "check bad.edn --page hard", "report bad.edn -o bad.edn", "explain bad.edn --svg soft",
+    "check bad.edn --output ./bad.edn", "check bad.edn --output soft",
+    "check soft --output bad.edn",
+    "check bad.edn --output hard", "report bad.edn -o bad.edn", "explain bad.edn --svg soft",
     "report raft/steady@1 -o Scenarios/raft/steady.json5",
   ])
   func `no output overwrites an input`(line: String) throws {
@@ -121,7 +123,7 @@ import Testing
   }
 
   @Test(arguments: [
-    "", " --plain", " --json", " --explain", " --page -", " --model queue", " --format json",
+    "", " --plain", " --json", " --explain", " --output -", " --model queue", " --format json",
   ])
   func `names and values stay text`(options: String) throws {
     let name = "::error::\u{1B}[2J\n::warning::it's"
@@ -135,7 +137,7 @@ import Testing
 
   @Test func `the command on a page is quoted for a shell`() throws {
     try write("it's$x.edn", "write 1 1")
-    let page = try words("check it's$x.edn --checker sequential --key none --page -")
+    let page = try words("check it's$x.edn --checker sequential --key none --output -")
     #expect(
       page.contains(#"check 'it'\''s$x.edn' --model cas-register --checker sequential --key none"#))
   }

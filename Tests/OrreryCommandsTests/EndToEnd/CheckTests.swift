@@ -19,7 +19,7 @@ import Testing
 
   @Test func `a history is judged from a file and from stdin`() throws {
     try workbench.write(Self.valid, to: "h.edn")
-    let file = try workbench.orrery("check h.edn --model cas-register --json --timeout 5s")
+    let file = try workbench.orrery("check h.edn --model cas-register --json --for 5s")
     #expect(file.code == 0)
     #expect(try file.record()["verdict"] as? String == "valid")
     let input = Self.valid.replacing(":f :read, :value 1", with: ":f :read, :value 2")
@@ -43,7 +43,7 @@ import Testing
     ("{:process 0", "", Int32(65), "-:1:1: error: this { is never closed"),
     (valid.replacing("0, :type :invoke", with: "7, :type :invoke"), "", 65, "having invoked it"),
     (valid, "--model cas-registr", 64, "did you mean \"cas-register\"?"),
-    (valid, "--timeout 5", 64, "did you mean \"5ms\" or \"5s\"?"),
+    (valid, "--for 5", 64, "did you mean \"5ms\" or \"5s\"?"),
   ])
   func `a mistake in a history or a model is named`(
     input: String, options: String, code: Int32, complaint: String

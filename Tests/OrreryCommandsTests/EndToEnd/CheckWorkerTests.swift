@@ -71,7 +71,7 @@ import Testing
   }
 
   @Test func `a timeout ends one file, and the next has its own`() throws {
-    let result = try workbench.orrery("check valid.edn gate-1 invalid.edn --timeout 3s --plain")
+    let result = try workbench.orrery("check valid.edn gate-1 invalid.edn --for 3s --plain")
     #expect(result.lines == [Self.valid, "gate-1\thistory\tunknown", Self.invalid])
     #expect(result.code == 1)
   }

@@ -20,7 +20,7 @@ import Testing
   }
 
   @Test func `a violation has a story of numbered steps, and a page`() throws {
-    let result = try workbench.orrery("exhaust single-copy --servers 2 --page run.html")
+    let result = try workbench.orrery("exhaust single-copy --servers 2 --output run.html")
     #expect(result.code == 1 && result.lines.allSatisfy { $0.count <= 80 })
     #expect(
       result.lines.contains(
@@ -39,7 +39,7 @@ import Testing
     #expect(try workbench.orrery("\(line) --json").record()["bounds"] != nil)
   }
 
-  @Test(arguments: ["--max-depth 3", "--memory 1MiB", "--timeout 1ns", "--symmetry servers"])
+  @Test(arguments: ["--max-depth 3", "--memory 1MiB", "--for 1ns", "--symmetry servers"])
   func `a search that is cut short is inconclusive`(option: String) throws {
     let result = try workbench.orrery("exhaust abd \(option)")
     #expect(result.code == 2 && result.output.contains("inconclusive: the search is incomplete"))
@@ -57,7 +57,7 @@ import Testing
   @Test(arguments: [SIGINT, SIGUSR1, SIGILL])
   func `an interrupt keeps the counts, and only a trap is a finding`(signal: Int32) throws {
     let command = try workbench.start(
-      "exhaust paxos --clients 6 --timeout 60s", environment: ["SWIFT_BACKTRACE": "enable=no"])
+      "exhaust paxos --clients 6 --for 60s", environment: ["SWIFT_BACKTRACE": "enable=no"])
     let child = try #require(try command.waitForChildren(1).first)
     // The search is under way once its process catches the signal of its parent.
     try command.wait {

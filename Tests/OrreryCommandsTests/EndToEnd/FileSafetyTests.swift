@@ -21,9 +21,9 @@ import Testing
 
   @Test(arguments: [
     "fuzz s.json5 --runs 1 --junit s.json5", "fuzz s.json5 --runs 1 --results ./s.json5",
-    "fuzz s.json5 --runs 1 --results link", "fuzz s.json5 --runs 1 --page new/../s.json5",
-    "fuzz s.json5 --runs 1 --junit a --sarif ./a", "fuzz s.json5 --runs 1 --results a --page a",
-    "fuzz s.json5 --runs 1 --out d --junit d/part-1.jsonl", "report s.json5@3 -o s.json5",
+    "fuzz s.json5 --runs 1 --results link", "fuzz s.json5 --runs 1 --output new/../s.json5",
+    "fuzz s.json5 --runs 1 --junit a --sarif ./a", "fuzz s.json5 --runs 1 --results a --output a",
+    "fuzz s.json5 --runs 1 --results d/ --junit d/part-1.jsonl", "report s.json5@3 -o s.json5",
     "explain s.json5@3 --svg s.json5", "fuzz s.json5 --runs 1 --sarif .orrery/findings.json",
   ])
   func `an output is neither an input nor another output`(line: String) throws {

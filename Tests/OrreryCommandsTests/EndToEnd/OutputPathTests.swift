@@ -69,7 +69,7 @@ import Testing
     for options in ["--explain", "--json", "--export edn"] {
       expectEscaped(try workbench.orrery("check h.edn --model register \(options)").output, options)
     }
-    _ = try workbench.orrery("check h.edn --model register --page p.html")
+    _ = try workbench.orrery("check h.edn --model register --output p.html")
     expectEscaped(try workbench.read("p.html"), "page")
   }
 
@@ -78,7 +78,7 @@ import Testing
     try workbench.write(
       workbench.read("Scenarios/raft/defects/raft-ack-before-fsync.json5"), to: name)
     let result = try workbench.orrery(
-      "fuzz \(name) --seeds 3..3 --no-story --junit j --sarif s --page p --results r")
+      "fuzz \(name) --seeds 3..3 --no-story --junit j --sarif s --output p --results r")
     #expect(result.code == 1)
     expectEscaped(try workbench.read("r"), "results")
     for text in try ["j", "s", "p"].map(workbench.read) + [result.output, result.errors] {

@@ -49,7 +49,7 @@ import Testing
     let line =
       "{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :value nil}\n"
     try workbench.write(line, to: "v.edn")
-    let valid = try workbench.orrery("check v.edn --page -")
+    let valid = try workbench.orrery("check v.edn --output -")
     #expect(valid.code == 0 && valid.output.contains("An order that fits"))
   }
 

@@ -122,14 +122,15 @@ import Testing
   {
     let line = "fuzz \(Self.scenarios) --seed 9 --no-story --json --jobs 1"
     for part in 1...16 {
-      #expect(try workbench.orrery("\(line) --runs 16 --shard \(part)/16 --out parts").code <= 1)
+      #expect(
+        try workbench.orrery("\(line) --runs 16 --shard \(part)/16 --results parts/").code <= 1)
     }
     let whole = try workbench.orrery("\(line) --runs 16").lines.last
     #expect(try workbench.orrery("merge parts --json").lines.last == whole)
-    _ = try workbench.orrery("\(line) --runs 17 --shard 3/16 --out parts")
+    _ = try workbench.orrery("\(line) --runs 17 --shard 3/16 --results parts/")
     #expect(try workbench.orrery("merge parts").code == 65)
     try workbench.edit("Scenarios/raft/steady.json5", "count: ", "count: 1")
-    _ = try workbench.orrery("\(line) --runs 16 --shard 3/16 --out parts")
+    _ = try workbench.orrery("\(line) --runs 16 --shard 3/16 --results parts/")
     #expect(try workbench.orrery("merge parts").code == 65)
   }
 

@@ -27,7 +27,7 @@ import Testing
   }
 
   @Test func `a campaign whose crashes cannot hit the data is inconclusive`() throws {
-    let result = try fuzz(Self.crash, "--junit j.xml --page p.html --json")
+    let result = try fuzz(Self.crash, "--junit j.xml --output p.html --json")
     let (hits, remedies) = try summary(result)
     #expect(result.code == 2)
     #expect(hits["server"] == [:] && hits["coordinator"]?["crash"] ?? 0 > 0)
@@ -54,7 +54,7 @@ import Testing
   }
 
   @Test func `shards merge to the same counts and the same verdict`() throws {
-    for part in 1...2 { _ = try fuzz(Self.crash, "--part \(part)/2 --out parts") }
+    for part in 1...2 { _ = try fuzz(Self.crash, "--part \(part)/2 --results parts/") }
     let merged = try workbench.orrery("merge parts --json")
     #expect(try merged.code == 2 && summary(merged).hits == summary(fuzz(Self.crash)).hits)
   }

@@ -68,7 +68,7 @@ import Testing
     let campaign = try words("fuzz orders.json5 --runs 1 --seed 1 --jobs 1 --results r.jsonl")
     #expect(try workbench.orrery("fuzz orders.json5 --runs 1 --seed 1 --jobs 1 --json").code == 0)
     try workbench.write("", to: "orders.json5")
-    for text in [campaign, try words("merge r.jsonl --page p.html")] {
+    for text in [campaign, try words("merge r.jsonl --output p.html")] {
       #expect(
         text.contains(#"lost in 1 of 1 run, allowed by acks: "leader" (acks=1) orrery replay"#),
         "\(text)")

@@ -39,14 +39,12 @@ import Testing
         (.trouble(.wallOffset), tally(2, 0)),
       ],
       contrasts: [(.kind("crash"), tally(16, 0))], together: [.fault(1), .fault(2)])
-    #expect(needed.decided.map(\.text) == ["crash 0"] && needed.decided[0].sample?.tries == 40)
+    #expect(needed.decided.map(\.text) == ["crash 0"])
+    #expect(needed.decided.map { [$0.tries, $0.with, $0.without] } == [[40, 16, 0]])
     #expect(
       needed.summary
         == "Not needed individually: 2 other faults, message loss. Undecided: clock skew.")
-    #expect(needed.namesCause && needed.tries == 6)
-    // Released fields stay out of six, and a rare hit does not round to none.
-    let rare = tally(1, 39)
-    #expect([0, 1, 20, 39, 40].map(rare.scaled) == [0, 1, 3, 5, 6])
+    #expect(needed.names_cause && needed.tries == 6)
   }
 
   @Test func `faults that substitute for one another are named as a kind, or as sufficient`() {
@@ -63,13 +61,13 @@ import Testing
 
   @Test func `no fault is needed only if a run without any fails`() {
     let shown = needed([], contrasts: [(.everything, tally(9, 7))])
-    #expect(shown.namesCause)
+    #expect(shown.names_cause)
     #expect(
       shown.summary
         == "No fault is needed for a failure of this kind: reproduced in 7 of 40 reruns without any."
     )
     let open = needed([], contrasts: [(.everything, tally(16, 0))], together: [.fault(0)])
-    #expect(!open.namesCause && open.summary.hasPrefix("Some fault is needed, but none could"))
+    #expect(!open.names_cause && open.summary.hasPrefix("Some fault is needed, but none could"))
     let same = needed([], contrasts: [(.everything, tally(0, 0))], withoutFaults: .same)
     #expect(same.summary == "No fault is needed: this seed fails in the same way without any.")
     let once = needed([], contrasts: [(.everything, tally(1, 1, of: 1))])
@@ -95,17 +93,11 @@ import Testing
 
   @Test func `latency jitter is a row but no cause`() {
     let needed = needed([(.trouble(.varyingDelay), tally(16, 0))])
-    #expect(needed.decided.map(\.text) == ["latency jitter"] && !needed.namesCause)
+    #expect(needed.decided.map(\.text) == ["latency jitter"] && !needed.names_cause)
   }
 
-  @Test func `new results survive a round trip, and released ones decode`() throws {
+  @Test func `the table survives a round trip`() throws {
     let new = needed([(.fault(0), tally(16, 0))], together: [.fault(1)])
     #expect(try JSONDecoder().decode(Story.Needed.self, from: JSONEncoder().encode(new)) == new)
-    let text = """
-      {"tries":6,"alone":[{"text":"F1 crash n1","role":"needed","with":6,"without":0}],"together":[],
-       "without_together":0,"with_together":0,"untried":0,"earlier_faults":0,"runs":12}
-      """
-    let old = try JSONDecoder().decode(Story.Needed.self, from: Data(text.utf8))
-    #expect(old.decided.map(old.evidence) == ["reproduced in 6 of 6 reruns with it, 0 without"])
   }
 }

@@ -88,12 +88,16 @@ import Testing
     #expect(early == 2)
     let untested = try #require(Story(run.record))
     #expect(untested.faults.map(\.text) == ["pause n2"])
+    var (never, mostly) = (Ablation.Tally(), Ablation.Tally())
+    for number in 0..<16 {
+      never.add(with: .same, without: .none)
+      mostly.add(with: .same, without: number == 0 ? .none : .same)
+    }
     let report = Ablation(
       trials: [
-        Ablation.Trial(item: .fault(1), effect: .none, with: 6, without: 0),
+        Ablation.Trial(item: .fault(1), effect: .none, tally: never),
         Ablation.Trial(
-          item: .trouble(.reordering), effect: .other(property: "p", kind: "k"), with: 6,
-          without: 5),
+          item: .trouble(.reordering), effect: .other(property: "p", kind: "k"), tally: mostly),
       ], together: [.fault(2), .trouble(.loss)], withoutTogether: 5, withTogether: 6,
       earlierFaults: 1, runs: 3)
     let tested = try #require(Story(run.record) { _ in report })
@@ -101,7 +105,7 @@ import Testing
     let needed = try #require(tested.needed)
     #expect(
       needed.alone.map(\.text) == ["F1 crash n3", "message reordering"])
-    #expect(needed.alone.map(\.without) == [0, 5] && needed.alone.map(\.with) == [6, 6])
+    #expect(needed.alone.map(\.without) == [0, 15] && needed.alone.map(\.with) == [16, 16])
     #expect(needed.alone.map(\.role) == [.needed, .needless] && needed.tries == 6)
     #expect(needed.alone.map(\.instead) == [nil, "p: k"])
     #expect(needed.together[0].hasPrefix("pause n2 at "))
@@ -116,7 +120,9 @@ import Testing
     run.learn(901, at: 3, from: 2, sentBy: 0, read, .ok(.integer(1)))
     run.essential = EssentialOperations(operations: [read], forgotten: 0, isSufficient: false)
     #expect(try #require(Story(run.record)).faults.isEmpty)
-    let blame = Ablation(trials: [.init(item: .fault(0), effect: .none, with: 6, without: 0)])
+    var tally = Ablation.Tally()
+    for _ in 0..<16 { tally.add(with: .same, without: .none) }
+    let blame = Ablation(trials: [.init(item: .fault(0), effect: .none, tally: tally)])
     let story = try #require(Story(run.record) { _ in blame })
     #expect(story.needed?.decided.map(\.text) == ["F1 crash n1"])
     #expect(story.happened.first?.text.hasPrefix("F1 ") == true)

@@ -9,6 +9,12 @@ import Testing
 @Suite struct StoryTextTests {
   private let story: Story = {
     let long = "n1 says \"" + String(repeating: "something long ", count: 20) + "\" to n2."
+    let trials: [Story.Needed.Trial] = (0..<20).map { number in
+      .init(
+        text: "F\(number) fault \(number)", role: number == 3 ? .needed : .likelier, tries: 6,
+        with: 5, without: number == 3 ? 0 : 2, masked: 0,
+        instead: number == 3 ? "durability: \(long)" : nil)
+    }
     return Story(
       headline: "A read returned an old value: ünïcödé had been replaced before it began.",
       property: "linearizable", key: "\"a key\twith a tab\"",
@@ -24,14 +30,11 @@ import Testing
       why: ["It is\u{1B}[31m wrong.", "It matters."],
       needed: .init(
         tries: 6,
-        alone: (0..<20).map { number in
-          .init(
-            text: "F\(number) fault \(number)", role: number == 3 ? .needed : .likelier,
-            with: 5, without: number == 3 ? 0 : 2,
-            instead: number == 3 ? "durability: \(long)" : nil)
-        }, together: ["crash n1", "crash n1", long], without_together: 4, with_together: 5,
+        alone: trials, together: ["crash n1", "crash n1", long], without_together: 4,
+        with_together: 5,
         untried: 0,
-        earlier_faults: 2, runs: 9),
+        earlier_faults: 2, runs: 9, decided: [trials[3]] + trials.filter { $0.role != .needed },
+        summary: "", names_cause: true),
       faults: [
         .init(name: "F1", text: "split partition {n1} | {n2}", begins_ns: 1, ends_ns: 2, entry: 0)
       ],

@@ -14,7 +14,7 @@ enum Invocation: Sendable {
 struct ArgumentParser {
   /// What other tools call some options.
   private static let synonyms = [
-    "shard": "part", "budget": "for", "shrink-budget": "shrink", "test-count": "runs",
+    "shard": "part", "test-count": "runs",
     "consistency-models": "consistency",
   ]
 
@@ -89,7 +89,7 @@ struct ArgumentParser {
     let name = String(halves[0])
     let attached = halves.count == 2 ? String(halves[1]) : nil
     let option: OptionSpecification? = options.first {
-      $0.name == name || $0.formerName == name || $0.name == Self.synonyms[name]
+      $0.name == name || $0.name == Self.synonyms[name]
     }
     guard let option else { throw unknownOption("--\(name)") }
     guard let kind = option.kind else {
@@ -177,10 +177,8 @@ struct ArgumentParser {
       command: command, positionals: positionals, flags: flags, values: values,
       wordsInFolder: wordsInFolder)
     arguments.selectedTests = selected
-    if typedNames[OptionName.output.text] == OptionName.output.text {
-      try arguments.refusePageNamedLikeData()
-    }
-    return .command(arguments.withResultsFolderInPlace(), global)
+    try arguments.refusePageNamedLikeData()
+    return .command(arguments, global)
   }
 
   private func globalOptions() throws(UsageError) -> GlobalOptions {
@@ -222,12 +220,8 @@ struct ArgumentParser {
     return failure("unknown option \(name)", hint: hint)
   }
 
-  /// Returns the option that the user probably meant: the one that another verb once called so, or else the
-  /// one whose name is closest.
+  /// Returns the option whose name is closest to what the user typed.
   private func option(resembling word: String) -> OptionSpecification? {
-    let renamed: OptionSpecification? = table.visibleCommands.flatMap(\.options)
-      .first { $0.formerName.map { "--\($0)" } == word }
-    if let own = options.first(where: { $0.name == renamed?.name }) { return own }
     let nearest: String? = Suggestion.nearest(to: word, among: options.map { "--\($0.name)" })
     return options.first { "--\($0.name)" == nearest }
   }

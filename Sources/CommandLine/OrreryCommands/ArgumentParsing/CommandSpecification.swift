@@ -89,9 +89,6 @@ struct OptionSpecification: Sendable {
   /// What the command writes to the file that the value names; nil unless that is an output.
   private(set) var outputKind: OutputKind?
 
-  /// The name that an earlier release gave this option, which the parser accepts and no help shows.
-  private(set) var formerName: String?
-
   /// The name of the option that users should give instead; if there is one, no help shows this option.
   private(set) var successor: String?
 
@@ -130,13 +127,6 @@ struct OptionSpecification: Sendable {
     var option: OptionSpecification = value(name, letter: letter, "FILE", .text, help: help)
     option.outputKind = kind
     return option
-  }
-
-  /// Returns this option with a second long name, which an earlier release used.
-  func formerly(_ name: String) -> OptionSpecification {
-    var renamed: OptionSpecification = self
-    renamed.formerName = name
-    return renamed
   }
 
   /// Returns this option marked as replaced by another: it keeps working, but no help shows it.

@@ -52,8 +52,6 @@ extension CommandSpecification {
         help:
           "Append findings to this file as they occur. A path that ends in / is a directory, with one "
           + "file per shard."),
-      .value(.out, "DIR", .text, help: "The older spelling of --results DIR/.")
-        .superseded(by: .results),
       .flag(.resume, help: "Resume the last campaign in the results file, if any."),
       .value(
         .baseline, "FILE", .text,

@@ -32,7 +32,7 @@ extension CommandSpecification {
         help: "The nodes that are interchangeable."),
       .value(
         .maxDepth, "N", .integer(0 ... .max), help: "Give up beyond N moves, with exit code 2."),
-      .value(.timeout, "DURATION", .duration, help: "Give up after this time.").formerly("timeout"),
+      .value(.budget, "DURATION", .duration, help: "Give up after this time."),
       .value(.memory, "SIZE", .size, help: "Give up at this much memory (default: 2GiB)."),
       .page(help: "Write a counterexample as an HTML page."),
     ] + storyOptions + [

@@ -220,8 +220,7 @@ extension CommandSpecification {
         help: "Convert the history to another format instead of checking it."),
       .flag(.explain, help: "Explain the verdict, with a timeline."),
       .page(help: "Write an HTML page instead (- is stdout)."),
-      .value(.timeout, "DURATION", .duration, help: "Give up after this time, with exit code 2.")
-        .formerly("timeout"),
+      .value(.budget, "DURATION", .duration, help: "Give up after this time, with exit code 2."),
       .value(
         .memory, "SIZE", .size,
         help:

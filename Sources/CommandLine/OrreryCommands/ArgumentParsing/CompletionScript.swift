@@ -48,7 +48,7 @@ enum CompletionScript {
     return fixed + optionNames(verb.visibleOptions) + optionNames(GlobalOptions.specifications)
   }
 
-  /// The words that may follow an option whose value is one of a few, also in its hidden, older spelling.
+  /// The words that may follow an option whose value is one of a few.
   private static func choices(of verbs: [CommandSpecification]) -> [String] {
     let global = GlobalOptions.specifications.compactMap { option in
       option.kind.map { branch("*--\(option.name)", words: $0.choices) }

@@ -63,8 +63,6 @@ extension OptionName<CampaignPart> {
 
 extension OptionName<Nanoseconds> {
   static let budget = OptionName("for")
-  /// The time limit of `check` and `exhaust`, which is spelled `--for` like that of every other verb.
-  static let timeout: OptionName = budget
   static let shrink = OptionName("shrink")
   static let tolerance: OptionName = OptionName("tolerance")
   static let runTimeout = OptionName("run-timeout")
@@ -87,7 +85,6 @@ extension OptionName<String> {
   static let stalls: OptionName = OptionName("stalls")
   static let between = OptionName("between")
   static let family = OptionName("family")
-  static let out = OptionName("out")
   static let results = OptionName("results")
   static let baseline = OptionName("baseline")
   static let failOn = OptionName("fail-on")
@@ -96,8 +93,6 @@ extension OptionName<String> {
   static let svg = OptionName("svg")
   static let emit = OptionName("emit")
   static let sarif = OptionName("sarif")
-  /// The file for an HTML page, which is spelled `--output` like the output file of every other verb.
-  static let page: OptionName = output
   static let seedFrom = OptionName("seed-from")
   static let output = OptionName("output")
   static let model = OptionName("model")

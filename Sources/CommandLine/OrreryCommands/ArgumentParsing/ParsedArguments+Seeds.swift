@@ -90,7 +90,7 @@ extension OptionSpecification {
   static let replay: OptionSpecification = .value(
     .replay, "SEED", .seed, help: "Use the run with this seed, as SCENARIO@SEED does.")
 
-  /// `--seed N` on a verb that takes a single run, where it is the older spelling of `--replay`.
+  /// `--seed N` on a verb that takes a single run, where it means the same as `--replay`.
   ///
   /// The commands read the seed from this option, however the user has given it.
   static let seedOfRun: OptionSpecification = value(.seed, "N", .seed, help: replay.help)

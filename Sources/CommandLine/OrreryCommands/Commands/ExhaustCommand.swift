@@ -17,7 +17,7 @@ struct ExhaustCommand {
       throw usage("--\(option) needs a MODEL\n  \(Program.name) exhaust lists the models")
     }
     let model: ClusterModel = try adjusted(try model(named: name))
-    if context.arguments[.page] == "-" {
+    if context.arguments[.output] == "-" {
       throw usage("--output needs a file, since stdout has the verdict")
     }
     guard context.arguments.has(.inProcess) else {
@@ -140,7 +140,7 @@ struct ExhaustCommand {
       if let told { telling.show(told, seed: 0) }
     }
     guard let record = verdict.counterexample else { return }
-    guard let path = context.arguments[.page] else {
+    guard let path = context.arguments[.output] else {
       return context.hint("\n--output FILE writes this counterexample as a page")
     }
     let words: [String] = context.arguments.wordsInFolder.filter { $0 != "--in-process" }
@@ -166,7 +166,7 @@ private struct SearchWatch {
   init(_ context: CommandContext) {
     self.context = context
     memoryLimit = context.arguments[.memory] ?? 2 << 30
-    timeLimit = context.arguments[.timeout]?.timeInterval
+    timeLimit = context.arguments[.budget]?.timeInterval
     line = ProgressLine(on: context.diagnostics)
   }
 

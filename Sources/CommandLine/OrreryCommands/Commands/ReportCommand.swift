@@ -12,7 +12,7 @@ struct ReportCommand {
     let path = context.arguments[.output] ?? "report.html"
     try OutputKind.page.requireReplaceable(path)
     if let history = context.historyFile {
-      let code = try CheckCommand.judge(history, for: context, options: ["--page", path])
+      let code = try CheckCommand.judge(history, for: context, options: ["--output", path])
       return code == .violation ? .clean : code
     }
     guard context.arguments.has(.inProcess) else {

@@ -59,31 +59,37 @@ public struct Ablation: Codable, Hashable, Sendable {
     public let item: Item
     /// What this run shows without it.
     public let effect: Effect
-    /// In how many tries the violation shows with it.
+    /// The number of pairs of runs, one with it and one without.
+    public let tries: Int
+    /// In how many the violation shows with it.
     public let with: Int
-    /// In how many tries it shows without it.
+    /// In how many it shows without it.
     public let without: Int
-    /// The sequential test whose counts `with` and `without` give scaled to `Ablation.tries`.
-    public private(set) var tally: Tally?
-
-    /// Creates the trial of an item from counts out of `Ablation.tries`.
-    public init(item: Item, effect: Effect, with: Int, without: Int) {
-      self.item = item
-      self.effect = effect
-      self.with = with
-      self.without = without
-    }
+    /// In how many another violation, or none that could be decided, ends the run without it.
+    public let masked: Int
+    /// Whether some run outside these pairs shows the violation without it.
+    public let hasCounterexample: Bool
+    /// What follows from that.
+    public let role: Role
 
     /// Creates the trial of an item from a sequential test.
     public init(item: Item, effect: Effect, tally: Tally) {
-      self.init(
-        item: item, effect: effect, with: tally.scaled(tally.with),
-        without: tally.scaled(tally.without))
-      self.tally = tally
+      self.item = item
+      self.effect = effect
+      (tries, with, without, masked) = (tally.tries, tally.with, tally.without, tally.masked)
+      hasCounterexample = tally.hasCounterexample
+      role = tally.role
     }
 
-    /// What follows from that.
-    public var role: Role { tally?.role ?? Role(with: with, without: without, of: Ablation.tries) }
+    /// Creates the trial of an item from the finding's own run, and one rerun of its seed.
+    init(item: Item, exactEffect effect: Effect) {
+      self.item = item
+      self.effect = effect
+      // A run that is undecided, or that another violation has ended, may hide this one.
+      (tries, with, without, masked) = (1, 1, 0, effect == .none ? 0 : 1)
+      hasCounterexample = false
+      role = effect == .none ? .needed : .unclear
+    }
   }
 
   /// Faults that can substitute for one another, and are therefore removed as one.

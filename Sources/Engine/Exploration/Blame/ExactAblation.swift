@@ -44,9 +44,7 @@ struct ExactAblation {
         ablation.untried.append(item)
         continue
       }
-      // A run that is undecided, or that another violation has ended, may hide this one.
-      let with: Int = effect == .none ? Ablation.tries : 0
-      ablation.trials.append(Ablation.Trial(item: item, effect: effect, with: with, without: 0))
+      ablation.trials.append(Ablation.Trial(item: item, exactEffect: effect))
     }
     if removed.count == items.count {
       ablation.contrasts = [Ablation.Contrast(.everything, effect: .same, tally: Ablation.Tally())]

@@ -30,13 +30,6 @@ extension Ablation {
     /// Creates a test without pairs.
     public init() {}
 
-    /// A count as one out of `Ablation.tries`, which released fields promise; only "never" is zero
-    /// and only "always" is all of them.
-    package func scaled(_ count: Int) -> Int {
-      guard count > 0, count < tries else { return count == 0 ? 0 : Ablation.tries }
-      return min(max((count * Ablation.tries + tries / 2) / tries, 1), Ablation.tries - 1)
-    }
-
     /// Counts a pair of runs.
     public mutating func add(with control: Effect, without treated: Effect) {
       tries += 1

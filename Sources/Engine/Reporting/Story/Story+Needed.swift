@@ -3,32 +3,22 @@ public import Exploration
 extension Story {
   /// Which faults the violation depends on, tested by rerunning the seed with and without them.
   public struct Needed: Codable, Hashable, Sendable {
-    /// The counts of a sequential test.
-    public struct Sample: Codable, Hashable, Sendable {
-      /// The number of pairs of reruns.
-      public var tries: Int
-      /// In how many the violation shows with the fault.
-      public var with: Int
-      /// In how many it shows without it.
-      public var without: Int
-      /// In how many another violation ends the rerun without it.
-      public var masked: Int
-    }
-
     /// What came of comparing reruns with and without a fault, a kind of fault or a condition.
     public struct Trial: Codable, Hashable, Sendable {
       /// What was removed.
       public var text: String
       /// What it does for the violation.
       public var role: Ablation.Role
-      /// In how many of the tries the violation shows with it.
+      /// The number of pairs of reruns.
+      public var tries: Int
+      /// In how many the violation shows with it.
       public var with: Int
       /// In how many it shows without it.
       public var without: Int
+      /// In how many another violation ends the rerun without it.
+      public var masked: Int
       /// What this seed shows in place of the violation, if it shows something.
       public var instead: String?
-      /// The measured counts, which `with` and `without` give scaled; null in older results.
-      public var sample: Sample?
       /// True if all other faults were removed on both sides: it is sufficient, and has substitutes.
       public var is_only_fault: Bool?
 
@@ -43,7 +33,7 @@ extension Story {
       }
     }
 
-    /// How many tries each count is out of, except those of a `sample`.
+    /// How many tries `with_together` and `without_together` are out of.
     public var tries: Int
     /// The faults and conditions that were removed one at a time, decided or not.
     public var alone: [Trial]
@@ -61,59 +51,36 @@ extension Story {
     public var runs: Int
     /// True if each trial is one rerun of the failing seed, as for external programs; otherwise null.
     public var is_exact: Bool?
-    // Older results lack these three.
-    var storedDecided: [Trial]?
-    var storedSummary: String?
-    var storedNamesCause: Bool?
-
-    private enum CodingKeys: String, CodingKey {
-      case tries, alone, together, without_together, with_together, untried, earlier_faults, runs
-      case is_exact
-      case storedDecided = "decided"
-      case storedSummary = "summary"
-      case storedNamesCause = "names_cause"
-    }
+    /// The rows to print: what the violation was shown to depend on, the most specific first.
+    public var decided: [Trial]
+    /// All the rest in one line, with what runs without any fault show; may be empty.
+    public var summary: String
+    /// Whether a fault or a kind of fault is blamed, or some run without any fault shows the violation.
+    ///
+    /// Latency jitter is no fault, and "some fault is needed" names none.
+    public var names_cause: Bool
   }
 }
 
 extension Story.Needed {
-  /// The rows to print: what the violation was shown to depend on, the most specific first.
-  public var decided: [Trial] {
-    storedDecided ?? [.needed, .likelier].flatMap { role in alone.filter { $0.role == role } }
-  }
-
-  /// All the rest in one line, with what runs without any fault show; may be empty.
-  public var summary: String { storedSummary ?? "" }
-
-  /// Whether a fault or a kind of fault is blamed, or some run without any fault shows the violation.
-  ///
-  /// Latency jitter is no fault, and "some fault is needed" names none.
-  public var namesCause: Bool { storedNamesCause ?? !decided.isEmpty }
-
   /// The counts of a trial in words.
   public func evidence(of trial: Trial) -> String {
     guard is_exact != true else {
       return "the same seed passes without it" + (together.isEmpty ? "" : " and those not needed")
     }
-    let sample = sample(of: trial)
     // Without this, counts such as 16 and 0 would read as "needed".
-    let isRefuted = trial.role == .likelier && trial.sample?.without == 0
+    let isRefuted = trial.role == .likelier && trial.without == 0
     let counts =
-      "reproduced in \(sample.with) of \(sample.tries) reruns with it, \(sample.without) without"
+      "reproduced in \(trial.with) of \(trial.tries) reruns with it, \(trial.without) without"
       + (isRefuted ? ", but another run fails without it" : "")
-    guard sample.masked > 0, sample.masked * 4 >= sample.tries else { return counts }
-    return "\(counts) (\(sample.masked) of those hit another violation)"
-  }
-
-  private func sample(of trial: Trial) -> Sample {
-    trial.sample ?? Sample(tries: tries, with: trial.with, without: trial.without, masked: 0)
+    guard trial.masked > 0, trial.masked * 4 >= trial.tries else { return counts }
+    return "\(counts) (\(trial.masked) of those hit another violation)"
   }
 
   /// The trials as records for other programs.
   var records: [[String]] {
     let rows = (alone + decided.filter { !alone.contains($0) }).map { trial in
-      let sample = sample(of: trial)
-      let counts = "\(sample.without)/\(sample.tries) \(sample.with)/\(sample.tries)"
+      let counts = "\(trial.without)/\(trial.tries) \(trial.with)/\(trial.tries)"
       return [trial.role.rawValue, counts, trial.text]
     }
     return rows + together.map { ["together", "", $0] }

@@ -113,6 +113,6 @@ extension Ablation.Trial {
   /// is like the finding's own, so there any failure of the kind counts.
   fileprivate var isCleared: Bool {
     effect == .same || role == .needless
-      || !item.isFault && (without > 0 || tally?.hasCounterexample == true)
+      || !item.isFault && (without > 0 || hasCounterexample)
   }
 }

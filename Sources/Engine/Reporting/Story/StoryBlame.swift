@@ -42,8 +42,8 @@ struct StoryBlame {
       together: ablation.together.map(text), without_together: ablation.withoutTogether,
       with_together: ablation.withTogether, untried: ablation.untried.count,
       earlier_faults: ablation.earlierFaults, runs: ablation.runs, is_exact: ablation.isExact,
-      storedDecided: decided, storedSummary: summary(besides: causes.map(\.group)),
-      storedNamesCause: !causes.isEmpty || noFaultSentence != nil)
+      decided: decided, summary: summary(besides: causes.map(\.group)),
+      names_cause: !causes.isEmpty || noFaultSentence != nil)
   }
 
   /// The blamed rows; a kind or a condition is named once, by its strongest and most specific row.
@@ -72,8 +72,8 @@ struct StoryBlame {
   private func cause(_ contrast: Ablation.Contrast) -> (group: Ablation.Group, row: Row)? {
     let tally = contrast.tally
     var row = Row(
-      text: "", role: tally.role, with: tally.scaled(tally.with),
-      without: tally.scaled(tally.without), instead: contrast.effect.instead, sample: tally.sample)
+      text: "", role: tally.role, tries: tally.tries, with: tally.with,
+      without: tally.without, masked: tally.masked, instead: contrast.effect.instead)
     switch contrast.scope {
     case .kind(let kind):
       row.text = "any \(kind) fault"
@@ -93,11 +93,9 @@ struct StoryBlame {
   }
 
   private func row(_ trial: Ablation.Trial) -> Row {
-    let exact: Story.Needed.Sample = Story.Needed.Sample(
-      tries: 1, with: 1, without: 0, masked: trial.effect == .none ? 0 : 1)
-    return Row(
-      text: text(trial.item), role: trial.role, with: trial.with, without: trial.without,
-      instead: trial.effect.instead, sample: ablation.isExact == true ? exact : trial.tally?.sample)
+    Row(
+      text: text(trial.item), role: trial.role, tries: trial.tries, with: trial.with,
+      without: trial.without, masked: trial.masked, instead: trial.effect.instead)
   }
 
   func text(_ item: Ablation.Item) -> String {
@@ -147,12 +145,6 @@ extension Ablation {
         \.entry)
     }
     return blamed
-  }
-}
-
-extension Ablation.Tally {
-  fileprivate var sample: Story.Needed.Sample {
-    Story.Needed.Sample(tries: tries, with: with, without: without, masked: masked)
   }
 }
 

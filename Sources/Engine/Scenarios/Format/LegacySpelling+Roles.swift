@@ -27,16 +27,13 @@ extension LegacySpelling {
   }
 
   /// The document with roles in place of both counts.
-  ///
-  /// A count that is absent comes from the roles of `file`, where the file has roles.
-  func withRoles(of file: JSON5Value? = nil) throws(ScenarioError) -> JSON5Value {
+  func withRoles() throws(ScenarioError) -> JSON5Value {
     let servers = written[Self.serversPath]
     guard let span = (servers ?? storagesOption)?.span else { return written }
     let total =
-      try count(servers, label: "servers", in: 1...31) ?? file?.groupSizes.reduce(0, +) ?? 0
+      try count(servers, label: "servers", in: 1...31) ?? 0
     let storages =
-      try count(storagesOption, label: "storages", in: leastStorages...8)
-      ?? file?.size(ofRole: Self.storageRole) ?? leastStorages
+      try count(storagesOption, label: "storages", in: leastStorages...8) ?? leastStorages
     guard storages < total else {
       throw ScenarioError(
         in: source, at: span,

@@ -40,14 +40,6 @@ struct LegacySpelling {
     return document
   }
 
-  /// A document in the current spelling to which settings have added keys of this one.
-  ///
-  /// Defaults and properties keep their current meaning. Other protocols are left alone: one of
-  /// theirs may have a role `servers` or an option `storages`.
-  func withSettingsMigrated() throws(ScenarioError) -> JSON5Value {
-    knownProtocol == nil ? written : withVictims(try withRoles(of: written))
-  }
-
   /// The count was optional, and its default was the workload's.
   private func withClientCount(_ document: JSON5Value) -> JSON5Value {
     guard knownProtocol != nil else { return document }

@@ -24,9 +24,7 @@ extension Scenario {
       written = scenario.keepingPhases(in: written)
       let name =
         scenario.name + "?" + (applied + settings).map(\.description).joined(separator: "&")
-      let spelling = LegacySpelling(written: written, source: source)
-      scenario = try Scenario(
-        isLegacy ? written : spelling.withSettingsMigrated(), in: source, isLegacy: isLegacy)
+      scenario = try Scenario(written, in: source, isLegacy: isLegacy)
       scenario.name = name
       let paths = settings.flatMap { setting in
         scenario.axes.first { $0.name == setting.name }?.paths ?? [setting.name]
@@ -41,7 +39,7 @@ extension Scenario {
       scenario.variations.removeAll { settings.contains(where: $0.isFixed(by:)) }
       scenario.variations += stress
     }
-    if isLegacy || !settings.isEmpty {
+    if isLegacy {
       // Defaults, such as the phases that a preset supplies, are no migration.
       let completed: JSON5Value = Self.completing(written, with: FaultPreset(of: written))
       scenario.deprecationWarning = LegacySpelling(written: completed, source: source)

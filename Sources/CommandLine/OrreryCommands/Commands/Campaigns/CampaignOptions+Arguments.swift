@@ -45,8 +45,8 @@ extension CampaignOptions {
   }
 
   private static func resultsLocation(in arguments: ParsedArguments) -> ResultsFile.Location? {
-    if let path = arguments[ifDeclared: .results] { return .file(path) }
-    return arguments[ifDeclared: .out].map(ResultsFile.Location.folder)
+    guard let path = arguments[ifDeclared: .results] else { return nil }
+    return path.hasSuffix("/") ? .folder(path == "/" ? path : String(path.dropLast())) : .file(path)
   }
 
   /// Returns the complaint about options that cannot be used together, or nil if there are none.
@@ -55,9 +55,6 @@ extension CampaignOptions {
     let seedOptions: [String] = [
       OptionName.seeds.text, OptionName.seed.text, OptionName.seedFrom.text,
     ].filter(arguments.givenOptions.contains)
-    if arguments[ifDeclared: .results] != nil, arguments[ifDeclared: .out] != nil {
-      return "--results and --out exclude each other"
-    }
     if arguments.isGiven(.resume), resultsLocation(in: arguments) == nil {
       return "--resume needs --results FILE"
     }

@@ -28,7 +28,7 @@ struct CampaignOutputs {
       StandardOutput.postponeFailure()
     }
     let reports: [(option: OptionName<String>, path: String?)] = [
-      (.junit, paths.junit), (.sarif, paths.sarif), (.page, paths.page), (.lcov, paths.lcov),
+      (.junit, paths.junit), (.sarif, paths.sarif), (.output, paths.page), (.lcov, paths.lcov),
     ]
     for case (let option, let path?) in reports { try OutputFile.prepare(path, as: option.role) }
   }
@@ -70,7 +70,7 @@ struct CampaignOutputs {
 
   private func writePage(_ review: CampaignReview, of header: CampaignHeader) throws(CommandFailure)
   {
-    try write(.page, to: paths.page) {
+    try write(.output, to: paths.page) {
       // A range of seeds is its own limit, and excludes --runs.
       let limit: String =
         if case .range? = CampaignSeeds(option: header.seeds) { "" } else {

@@ -13,10 +13,10 @@ struct ReportPaths {
 }
 
 extension ReportPaths {
-  /// Reads the paths from those of `--junit`, `--sarif`, `--page` and `--lcov` that the verb declares.
+  /// Reads the paths from those of `--junit`, `--sarif`, `--output` and `--lcov` that the verb declares.
   init(_ arguments: ParsedArguments) {
     self.init(
       junit: arguments[ifDeclared: .junit], sarif: arguments[ifDeclared: .sarif],
-      page: arguments[ifDeclared: .page], lcov: arguments[ifDeclared: .lcov])
+      page: arguments[ifDeclared: .output], lcov: arguments[ifDeclared: .lcov])
   }
 }

@@ -14,7 +14,7 @@ struct CheckCommand {
 
   func run() throws(CommandFailure) -> ExitCode {
     let inputs = try CheckInputs.named(context.arguments.words)
-    let page = context.arguments[.page]
+    let page = context.arguments[.output]
     try context.refuseOverwriting(inputs.flatMap(\.paths), by: [page, picture])
     guard inputs.count == 1 else {
       guard page ?? "-" == "-" else {
@@ -42,7 +42,7 @@ struct CheckCommand {
     let layout = CheckLayout(context, name: input.name, draws: picture != nil)
     let job = CheckJob(input, arguments: context.arguments, layout: layout)
     let work = WatchedWork(
-      thread: thread, seconds: context.arguments[.timeout].map { $0.timeInterval },
+      thread: thread, seconds: context.arguments[.budget].map { $0.timeInterval },
       bytes: job.memory)
     var progress = CheckProgress(context)
     let ending = work.run {
@@ -68,7 +68,7 @@ struct CheckCommand {
     var text = judgement.output.text
     if !judgement.output.warning.isEmpty { StandardError.write(judgement.output.warning) }
     let files = [
-      (judgement.output.page, context.arguments[.page]), (judgement.output.picture, picture),
+      (judgement.output.page, context.arguments[.output]), (judgement.output.picture, picture),
     ]
     for case (let content?, let path?) in files {
       guard path != "-" else {

@@ -113,7 +113,7 @@ final class CheckJob: Sendable {
 
   /// Searches may use what is left of the memory; time is looked at by the waiting thread.
   private func limits() -> SearchLimits {
-    let isLimited = arguments[.memory] != nil || arguments[.timeout] != nil
+    let isLimited = arguments[.memory] != nil || arguments[.budget] != nil
     return SearchLimits(
       configurations: isLimited ? .max : SearchLimits.standard.configurations,
       bytes: max(memory / 8, (memory - WatchedWork.heldBytes) / 4 * 3))

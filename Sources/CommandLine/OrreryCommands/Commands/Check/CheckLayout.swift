@@ -39,7 +39,8 @@ struct CheckLayout: Sendable {
 
   /// Whether the output has room for the smallest invalid part.
   var explains: Bool {
-    context.arguments.has(.explain) || context.options.wantsJSON || context.arguments[.page] != nil
+    context.arguments.has(.explain) || context.options.wantsJSON
+      || context.arguments[.output] != nil
       || draws
   }
 
@@ -86,7 +87,7 @@ struct CheckLayout: Sendable {
     report.file = name
     let title = name + (known.file.map { " (\($0.format.rawValue))" } ?? "")
     var output = CheckOutput()
-    if context.arguments[.page] != nil {
+    if context.arguments[.output] != nil {
       let text = CheckText(report, title: title, width: 100, explained: true)
       output.page =
         HistoryPage(
