@@ -57,6 +57,8 @@ extension ScriptedCluster where Machine == Raft<KeyValueStore> {
 extension RaftMessage {
   var isVoteRequest: Bool { if case .requestVote = self { true } else { false } }
 
+  var isPreVote: Bool { if case .preVote = self { true } else { false } }
+
   var isVoteReply: Bool { if case .voteReply = self { true } else { false } }
 
   var isAppendReply: Bool { if case .appendReply = self { true } else { false } }

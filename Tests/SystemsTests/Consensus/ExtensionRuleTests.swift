@@ -83,9 +83,7 @@ struct ExtensionRuleTests {
   @Test func `a lease read after TimeoutNow is found`() throws {
     let isFound = try expect("lease-forfeit") { isPlanted in
       var cluster = try led(isPlanted ? .leaseKeptOnTransfer : [])
-      var transfer = RequestVote(term: .zero, lastIndex: .zero, lastTerm: .zero)
-      transfer.signal = .change(ChangeRequest(transfer: ServerSet([n2])))
-      try cluster.hand(.requestVote(transfer), from: n4, to: n1)
+      try cluster.hand(.change(ChangeRequest(transfer: ServerSet([n2]))), from: n4, to: n1)
       let read = RaftCluster.Message.request(
         ServiceRequest(id: RequestID(1), body: .query(KeyValueStore.Query(key: 1))))
       try cluster.rules?.observeSend(of: read, from: n4, to: n1)

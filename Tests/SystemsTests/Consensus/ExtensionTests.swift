@@ -29,6 +29,27 @@ struct ExtensionTests {
     requests.map { ScriptedChange(time: .zero, request: $0) }
   }
 
+  @Test func `a message fits into 64 bytes, beyond which it is copied instead of borrowed`() {
+    #expect(MemoryLayout<RaftCluster.Message>.size <= 64)
+  }
+
+  /// A nemesis tells kinds of message apart by the first case that they show.
+  @Test func `each message of an extension is a kind of its own`() {
+    let request = RequestVote(term: .zero, lastIndex: .zero, lastTerm: .zero)
+    let messages: [RaftCluster.Message] = [
+      .requestVote(request), .preVote(request), .preVoteReply(term: .zero, isGranted: true),
+      .timeoutNow(term: .zero, addressee: 0), .readIndex(read: 0),
+      .readIndexReply(read: 0, index: .zero), .chunkWanted(term: .zero, chunk: 0, snapshot: .zero),
+      .wiped(generation: 0), .change(ChangeRequest()),
+    ]
+    let kinds = messages.map { message in
+      var writer = ByteWriter()
+      message.visitFields(&writer)
+      return writer.bytes[0]
+    }
+    #expect(Set(kinds).count == messages.count)
+  }
+
   @Test func `a server that is cut off keeps its term`() throws {
     var cluster = try led()
     for _ in 1...3 {
@@ -76,9 +97,7 @@ struct ExtensionTests {
       ($0.checkQuorum, $0.initialVoters) = (false, 3)
       $0.script = script(ChangeRequest(add: ServerSet([d])))
     }
-    var promotion = RequestVote(term: .zero, lastIndex: .zero, lastTerm: .zero)
-    promotion.signal = .change(ChangeRequest(promote: ServerSet([d])))
-    try cluster.hand(.requestVote(promotion), from: client, to: a)
+    try cluster.hand(.change(ChangeRequest(promote: ServerSet([d]))), from: client, to: a)
     cluster.crash(a)
     cluster.dropAll()
     cluster.now = .seconds(1)
@@ -109,9 +128,9 @@ struct ExtensionTests {
       $0.features.script = script(ChangeRequest(remove: ServerSet([d])))
     }
     try cluster.fire(.election, at: a)
-    for _ in 1...2 {
+    for isAsking in [\RaftCluster.Message.isPreVote, \.isVoteRequest] {
       for voter in [b, c] {
-        try cluster.deliver(from: a, to: voter, where: \.isVoteRequest)
+        try cluster.deliver(from: a, to: voter) { $0[keyPath: isAsking] }
         try cluster.sync(voter)
         try cluster.deliver(from: voter, to: a)
       }

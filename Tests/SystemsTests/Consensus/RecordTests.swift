@@ -27,6 +27,17 @@ struct RecordTests {
     #expect("\(again)" == "\(record)")
   }
 
+  @Test func `a snapshot is read back with its sessions and its configuration`() throws {
+    let seats = Seats(voters: ServerSet([n1, n2]))
+    let session = SavedSession<KeyValueStore>(
+      id: SessionID(3), sequence: 2, response: nil, lastUse: LogIndex(4))
+    let snapshot = LogSnapshot<KeyValueStore>(
+      index: LogIndex(5), term: RaftTerm(1), summary: [.write(key: 3, value: -1)],
+      sessions: [session], configurations: [Roster(seats, of: 3).latest])
+    let rest = [RaftEntry<KeyValueStore>(term: RaftTerm(2), payload: .configuration(seats))]
+    try `a record is read back as it was written`(record: .snapshot(snapshot, rest: rest))
+  }
+
   @Test(arguments: records) func `a server refuses a record that is cut short`(record: Record) {
     let whole = bytes(of: record)
     for length in whole.indices {

@@ -42,7 +42,7 @@ public struct Proposal: Hashable, Sendable {
   /// The content of a Raft entry.
   init(_ payload: RaftEntry<KeyValueStore>.Payload) {
     switch payload {
-    case .noop: self = .noop
+    case .noop, .configuration: self = .noop
     case .openSession: self.init(.openSession, caller: nil)
     case .command(let session, let sequence, let command):
       self.init(.command(session, sequence: sequence, command), caller: nil)

@@ -59,13 +59,11 @@ public struct ReplicatedStore: Sendable {
 extension ReplicatedStore.Snapshot: BinaryCodable, Visitable {
   /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
-    visitor.visit(!content.sessions.isEmpty)
     visitor.visit(content)
   }
 
   /// Reads a snapshot.
   public init(from reader: inout ByteReader) throws(DecodingFailure) {
-    let hasSessions = try reader.readFlag()
-    content = try LogSnapshot(from: &reader, hasSessions: hasSessions)
+    content = try LogSnapshot(from: &reader)
   }
 }

@@ -76,9 +76,7 @@ struct RaftClient: StateMachine {
 
   /// Every server gets the request, so that deposed leaders act on it too.
   private func broadcast(_ request: ChangeRequest, _ effects: inout Effects<Message>) {
-    var envelope = RequestVote(term: .zero, lastIndex: .zero, lastTerm: .zero)
-    envelope.signal = .change(request)
-    for server in servers.nodes { effects.send(.requestVote(envelope), to: server) }
+    for server in servers.nodes { effects.send(.change(request), to: server) }
   }
 
   private func wait(about mean: Nanoseconds?, for timer: Timer, _ effects: inout Effects<Message>) {

@@ -32,9 +32,9 @@ public struct InstallSnapshot<Application: ReplicatedApplication>: Sendable {
   /// The leader's latest round of asking whether it still leads.
   public let round: UInt64
   /// `chunk` in four bytes: messages of more than 64 are copied where others are borrowed.
-  @OmittedIfZero var packedChunk: UInt32 = 0
+  var packedChunk: UInt32 = 0
   /// The generation of the recipient in the leader's configuration.
-  @OmittedIfZero var addressee: UInt16 = 0
+  var addressee: UInt16 = 0
 
   /// Which part `snapshot` is; nil for the whole.
   var chunk: (number: UInt32, isLast: Bool)? {
@@ -44,24 +44,19 @@ public struct InstallSnapshot<Application: ReplicatedApplication>: Sendable {
 }
 
 extension LogSnapshot: BinaryCodable, Visitable {
-  /// Shows every field; sessions only if there are any.
+  /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(index, term, summary)
-    if !sessions.isEmpty || !configurations.isEmpty { visitor.visit(sessions) }
-    configurations.first?.visitFields(&visitor)
+    visitor.visit(sessions, configurations)
   }
 
-  /// Reads a snapshot without sessions.
+  /// Reads a snapshot.
   public init(from reader: inout ByteReader) throws(DecodingFailure) {
-    try self.init(from: &reader, hasSessions: false)
-  }
-
-  /// Reads a snapshot; the kind of its record says whether it has sessions.
-  init(from reader: inout ByteReader, hasSessions: Bool) throws(DecodingFailure) {
     index = try LogIndex(from: &reader)
     term = try RaftTerm(from: &reader)
     summary = try reader.readList()
-    if hasSessions { sessions = try reader.readList() }
+    sessions = try reader.readList()
+    configurations = try reader.readList()
   }
 }
 
@@ -90,7 +85,6 @@ extension InstallSnapshot: Visitable {
   /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(term, snapshot, round)
-    if addressee > 0 { visitor.visit(UInt64(addressee)) }
-    if packedChunk > 0 { visitor.visit(UInt64(packedChunk)) }
+    visitor.visit(UInt64(addressee), UInt64(packedChunk))
   }
 }

@@ -159,12 +159,7 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) throws(InvariantViolation) {
     switch message {
-    case .requestVote(let request):
-      if request.isSignal {
-        receive(signal: request, from: sender, &effects)
-      } else {
-        receive(request, from: sender, &effects)
-      }
+    case .requestVote(let request): receive(request, from: sender, &effects)
     case .voteReply:
       // Binding a tuple in the switch itself would make every case copy the message.
       guard case .voteReply(let term, let isGranted) = message else { break }
@@ -174,6 +169,9 @@ public struct Raft<Application: ReplicatedApplication>: StateMachine {
     case .snapshot(let message): receive(message, from: sender, &effects)
     case .request(let request): receive(request, from: sender, &effects)
     case .reply: break  // only clients ask
+    case .preVote, .preVoteReply, .timeoutNow, .readIndex, .readIndexReply, .chunkWanted, .wiped,
+      .change:
+      receive(ofExtension: message, from: sender, &effects)
     }
     if isExtended { advanceExtensions(&effects) }
     finishStep(&effects)

@@ -11,14 +11,18 @@ public struct RaftEntry<Application: ReplicatedApplication>: Sendable {
     case openSession
     /// Carry out a client's command once.
     case command(SessionID, sequence: UInt64, Application.Command)
+    /// Begin another configuration of the cluster; to the application that is a no-op.
+    case configuration(Seats)
   }
 
   /// The term in which a leader created the entry.
   public let term: RaftTerm
   /// What it asks for.
   public let payload: Payload
-  /// The configuration that begins here; to the application the entry is a no-op.
-  var seats: Seats?
+
+  /// The configuration that begins here, if any.
+  @inline(__always)
+  var seats: Seats? { if case .configuration(let seats) = payload { seats } else { nil } }
 }
 
 /// A server's copy of the replicated log, with the journal record that holds each entry.
@@ -116,21 +120,23 @@ extension RaftEntry: Visitable, CustomStringConvertible {
   public func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(term)
     switch payload {
-    case .noop:
-      visitor.visit(case: seats == nil ? 1 : 4)
-      seats?.visitFields(&visitor)
+    case .noop: visitor.visit(case: 1)
     case .openSession: visitor.visit(case: 2)
     case .command(let session, let sequence, let command):
       visitor.visit(case: 3, session, sequence, command)
+    case .configuration(let seats):
+      visitor.visit(case: 4)
+      seats.visitFields(&visitor)
     }
   }
 
   /// The entry in words.
   public var description: String {
     switch payload {
-    case .noop: seats?.inWords ?? "no-op"
+    case .noop: "no-op"
     case .openSession: "open session"
     case .command(_, _, let command): "\(command)"
+    case .configuration(let seats): seats.inWords
     }
   }
 }

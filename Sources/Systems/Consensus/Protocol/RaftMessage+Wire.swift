@@ -9,16 +9,17 @@ extension RaftMessage {
     case .append(let append): 40 + 40 * append.entries.count
     case .snapshot(let message):
       40 + 40 * (message.snapshot.summary.count + message.snapshot.sessions.count)
-    case .requestVote, .voteReply, .appendReply, .request, .reply: 40
+    case .requestVote, .voteReply, .appendReply, .request, .reply, .preVote, .preVoteReply,
+      .timeoutNow, .readIndex, .readIndexReply, .chunkWanted, .wiped, .change:
+      40
     }
   }
 
-  /// The message with one field changed; what clients send and get cannot be read any more.
+  /// The message with one field changed; the messages of clients and extensions cannot be read any more.
   ///
   /// Raft promises nothing on links that deliver such messages.
   public func corrupted(_ draw: Draw) -> RaftMessage? {
     switch self {
-    case .requestVote(let request) where request.isSignal: nil
     case .requestVote(let request):
       .requestVote(
         RequestVote(
@@ -33,7 +34,9 @@ extension RaftMessage {
       .snapshot(
         InstallSnapshot(
           term: message.term.next, snapshot: message.snapshot, round: message.round))
-    case .request, .reply: nil
+    case .request, .reply, .preVote, .preVoteReply, .timeoutNow, .readIndex, .readIndexReply,
+      .chunkWanted, .wiped, .change:
+      nil
     }
   }
 }

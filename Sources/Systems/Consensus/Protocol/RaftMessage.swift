@@ -17,6 +17,22 @@ public enum RaftMessage<Application: ReplicatedApplication>: Sendable {
   case request(ServiceRequest<Application>)
   /// A server answers a client.
   case reply(ServiceReply<Application>)
+  /// A server asks whether it would get a vote, with the request that it would make in an election.
+  case preVote(RequestVote)
+  /// A server answers that: a grant has the term that was asked about, a refusal the voter's own.
+  case preVoteReply(term: RaftTerm, isGranted: Bool)
+  /// The leader of a term tells its successor, whose disk has the generation `addressee`, to start an election.
+  case timeoutNow(term: RaftTerm, addressee: UInt16)
+  /// A follower asks the leader for the index of one of its reads.
+  case readIndex(read: UInt64)
+  /// The leader tells the index that it has confirmed for such a read.
+  case readIndexReply(read: UInt64, index: LogIndex)
+  /// A follower asks for the next chunk of the snapshot up to an index.
+  case chunkWanted(term: RaftTerm, chunk: Int, snapshot: LogIndex)
+  /// A server tells the generation of its disk, which is not the one that the leader has addressed.
+  case wiped(generation: UInt16)
+  /// An operator asks for another configuration or another leader.
+  case change(ChangeRequest)
 }
 
 /// A candidate's request for a vote (RequestVote in the paper).
@@ -27,12 +43,10 @@ public struct RequestVote: Hashable, Sendable {
   public let lastIndex: LogIndex
   /// The term of the candidate's last entry.
   public let lastTerm: RaftTerm
-  /// The message of an extension that this one carries instead of a request.
-  var signal: RaftSignal?
   /// Whether the leader has asked for this election, so that voters need not be loyal to it.
   var isTransfer: Bool = false
   /// The generation of the recipient in the sender's configuration.
-  @OmittedIfZero var addressee: UInt16 = 0
+  var addressee: UInt16 = 0
 }
 
 /// A leader's entries for one follower (AppendEntries in the paper); a heartbeat has none.
@@ -50,7 +64,7 @@ public struct AppendEntries<Application: ReplicatedApplication>: Sendable {
   /// The leader's latest round of asking whether it still leads.
   public let round: UInt64
   /// The generation of the recipient in the leader's configuration.
-  @OmittedIfZero var addressee: UInt16 = 0
+  var addressee: UInt16 = 0
 }
 
 /// A follower's answer to entries.
@@ -75,7 +89,7 @@ public struct AppendReply: Hashable, Sendable {
   /// How far the follower has committed, told from release 2 on when the logs differ.
   public var committed: LogIndex?
   /// The generation of the follower's disk.
-  @OmittedIfZero var generation: UInt16 = 0
+  var generation: UInt16 = 0
 }
 
 extension RaftMessage: ServiceMessage {
@@ -97,15 +111,34 @@ extension RaftMessage: ServiceMessage {
     case .request(let request): visitor.visit(case: 5, request)
     case .reply(let reply): visitor.visit(case: 6, reply)
     case .snapshot(let message): visitor.visit(case: 7, message)
+    case .preVote, .preVoteReply, .timeoutNow, .readIndex, .readIndexReply, .chunkWanted, .wiped,
+      .change:
+      visitFieldsOfExtension(&visitor)
+    }
+  }
+
+  /// Kept out of `visitFields`, where binding these tuples would make every case copy the message.
+  @inline(never)
+  private func visitFieldsOfExtension(_ visitor: inout some FieldVisitor) {
+    switch self {
+    case .preVote(let request): visitor.visit(case: 8, request)
+    case .preVoteReply(let term, let isGranted): visitor.visit(case: 9, term, isGranted)
+    case .timeoutNow(let term, let addressee): visitor.visit(case: 10, term, UInt64(addressee))
+    case .readIndex(let read): visitor.visit(case: 11, read)
+    case .readIndexReply(let read, let index): visitor.visit(case: 12, read, index)
+    case .chunkWanted(let term, let chunk, let snapshot):
+      visitor.visit(case: 13, term, UInt64(chunk), snapshot)
+    case .wiped(let generation): visitor.visit(case: 14, UInt64(generation))
+    case .change(let request): visitor.visit(case: 15, request)
+    case .requestVote, .voteReply, .append, .appendReply, .snapshot, .request, .reply:
+      preconditionFailure("this message belongs to no extension")
     }
   }
 
   /// The message in words.
   public var description: String {
     switch self {
-    case .requestVote(let request):
-      request.signal?.words(in: request)
-        ?? "RequestVote term \(request.term), last entry \(request.lastIndex) of term \(request.lastTerm)"
+    case .requestVote(let request): "RequestVote \(request.claim)"
     case .voteReply(let term, let isGranted):
       "vote \(isGranted ? "granted" : "refused") in term \(term)"
     case .append(let append): append.description
@@ -115,8 +148,22 @@ extension RaftMessage: ServiceMessage {
         + (message.chunk.map { ", chunk \($0.number + 1)" } ?? "")
     case .request(let request): "request \(request.id.number): \(request)"
     case .reply(let reply): "reply \(reply.id.number): \(reply)"
+    case .preVote(let request): "PreVote \(request.claim)"
+    case .preVoteReply(let term, let isGranted):
+      "pre-vote \(isGranted ? "granted" : "refused"), term \(term)"
+    case .timeoutNow(let term, _): "TimeoutNow term \(term)"
+    case .readIndex(let read): "ReadIndex for read \(read)"
+    case .readIndexReply(let read, let index): "read index \(index) for read \(read)"
+    case .chunkWanted(_, let chunk, let snapshot):
+      "send chunk \(chunk + 1) of the snapshot up to \(snapshot)"
+    case .wiped(let generation): "wiped, now generation \(generation)"
+    case .change(let request): request.inWords
     }
   }
+}
+
+extension RequestVote {
+  fileprivate var claim: String { "term \(term), last entry \(lastIndex) of term \(lastTerm)" }
 }
 
 extension AppendEntries: CustomStringConvertible {
@@ -135,9 +182,8 @@ extension RequestVote: Visitable {
   /// Shows every field.
   public func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(term, lastIndex, lastTerm)
-    signal?.visitFields(&visitor)
-    if isTransfer { visitor.visit(isTransfer) }
-    if addressee > 0 { visitor.visit(UInt64(addressee)) }
+    visitor.visit(isTransfer)
+    visitor.visit(UInt64(addressee))
   }
 }
 
@@ -146,8 +192,7 @@ extension AppendEntries: Visitable {
   public func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(term, previousIndex, previousTerm)
     visitor.visit(entries)
-    visitor.visit(commitIndex, round)
-    if addressee > 0 { visitor.visit(UInt64(addressee)) }
+    visitor.visit(commitIndex, round, UInt64(addressee))
   }
 }
 
@@ -156,7 +201,7 @@ extension AppendReply: Visitable {
   public func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(term, round, outcome)
     visitor.visit(committed)
-    if generation > 0 { visitor.visit(UInt64(generation)) }
+    visitor.visit(UInt64(generation))
   }
 }
 

@@ -16,9 +16,7 @@ public enum RaftRecord<Application: ReplicatedApplication>: BinaryCodable, Visit
     switch self {
     case .hardState(let term, let vote): visitor.visit(case: 1, term, vote)
     case .entry(let index, let entry): visitor.visit(case: 2, index, entry)
-    case .snapshot(let snapshot, let rest):
-      visitor.visit(case: !snapshot.configurations.isEmpty ? 5 : snapshot.sessions.isEmpty ? 3 : 4)
-      visitor.visit(snapshot, rest)
+    case .snapshot(let snapshot, let rest): visitor.visit(case: 3, snapshot, rest)
     }
   }
 
@@ -30,13 +28,8 @@ public enum RaftRecord<Application: ReplicatedApplication>: BinaryCodable, Visit
         try RaftTerm(from: &reader), vote: try reader.readOptional(NodeID.self))
     case 2:
       self = .entry(try LogIndex(from: &reader), try RaftEntry(from: &reader))
-    case let kind where kind == 3 || kind == 4:
-      self = .snapshot(
-        try LogSnapshot(from: &reader, hasSessions: kind == 4), rest: try reader.readList())
-    case 5:
-      var snapshot = try LogSnapshot<Application>(from: &reader, hasSessions: true)
-      snapshot.configurations = [try Roster.Version(from: &reader)]
-      self = .snapshot(snapshot, rest: try reader.readList())
+    case 3:
+      self = .snapshot(try LogSnapshot(from: &reader), rest: try reader.readList())
     default:
       throw reader.failure("a Raft journal record")
     }
@@ -64,7 +57,7 @@ extension RaftEntry: BinaryCodable {
       payload = .command(
         try SessionID(from: &reader), sequence: try reader.readNumber(),
         try Application.Command(from: &reader))
-    case 4: (payload, seats) = (.noop, try Seats(from: &reader))
+    case 4: payload = .configuration(try Seats(from: &reader))
     default: throw reader.failure("the payload of a log entry")
     }
   }

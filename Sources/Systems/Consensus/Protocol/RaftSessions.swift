@@ -73,7 +73,7 @@ struct SessionedApplication<Application: ReplicatedApplication>: Sendable {
     _ payload: RaftEntry<Application>.Payload, at index: LogIndex
   ) -> Outcome {
     switch payload {
-    case .noop: return .nothing
+    case .noop, .configuration: return .nothing
     case .openSession: return .sessionOpened(openSession(at: index))
     case .command(let id, let sequence, let command):
       guard id != .none else { return .response(application.apply(command)) }

@@ -92,19 +92,19 @@ struct ExtensionRules: Invariants {
     case .reply(let reply): replies.append((reply, node))
     case .voteReply(let term, let isGranted):
       if isGranted { support[node][term, default: Support()].votes.insert(sender) }
-    case .requestVote(let signal):
-      if let reply = signal.asPreVoteReply, reply.isGranted {
-        support[node][reply.term, default: Support()].preVotes.insert(sender)
-      } else if let order = signal.asTimeoutNow {
-        support[node][order.term.next, default: Support()].isHeir = true
-        handovers[sender] = ghosts[sender].end
-      }
+    case .preVoteReply(let term, let isGranted):
+      if isGranted { support[node][term, default: Support()].preVotes.insert(sender) }
+    case .timeoutNow(let term, _):
+      support[node][term.next, default: Support()].isHeir = true
+      handovers[sender] = ghosts[sender].end
     case .appendReply(let reply):
       guard !configurations.isEmpty, case .matched(let index) = reply.outcome else { return }
       if acknowledged[sender] < (reply.generation, index) {
         acknowledged[sender] = (reply.generation, index)
       }
-    case .append, .snapshot: break
+    case .requestVote, .append, .snapshot, .preVote, .readIndex, .readIndexReply, .chunkWanted,
+      .wiped, .change:
+      break
     }
   }
 

@@ -38,7 +38,7 @@ struct InputRules: Sendable {
     }
   }
 
-  /// A message for an earlier disk, and a signal that names no term of its sender, oblige a server to nothing.
+  /// A message for an earlier disk, and most messages of the extensions, oblige a server to nothing.
   @inline(__always)
   private mutating func judge(
     _ message: ExtensionRules.Server.Message, from sender: NodeID,
@@ -57,11 +57,8 @@ struct InputRules: Sendable {
       told = reply.term
       if told == server.term { contacts[node][sender] = (now, now) }
     case .voteReply(let term, _): told = term
-    case .requestVote(let signal) where signal.isSignal:
-      if let reply = signal.asPreVoteReply, !reply.isGranted { told = reply.term }
-      if let wanted = signal.asChunkWanted {
-        (told, contacts[node][sender].any) = (wanted.term, now)
-      }
+    case .preVoteReply(let term, let isGranted): if !isGranted { told = term }
+    case .chunkWanted(let term, _, _): (told, contacts[node][sender].any) = (term, now)
     case .requestVote(let request):
       guard server.features.leaseReads, !request.isTransfer, let since = followed[node],
         now - since < server.configuration.electionTimeout
@@ -73,7 +70,9 @@ struct InputRules: Sendable {
           \(node) enters term \(server.term) for \(sender), \(now - since) after it last followed a \
           leader
           """)
-    case .append, .snapshot, .request, .reply: return
+    case .append, .snapshot, .request, .reply, .preVote, .timeoutNow, .readIndex, .readIndexReply,
+      .wiped, .change:
+      return
     }
     guard told > termBefore else { return }
     try keeper.require(

@@ -122,7 +122,6 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
   ) throws(InvariantViolation) {
     switch message {
     case .requestVote(let request):
-      guard !request.isSignal else { return }
       try tell(term: request.term, by: sender)
       try tell(voteFor: sender, in: request.term, by: sender)
       try checkClaim(request, by: sender)
@@ -142,7 +141,9 @@ public struct RaftInvariants<Application: ReplicatedApplication>: Invariants {
     case .appendReply(let reply):
       try tell(term: reply.term, by: sender)
       if case .matched(let index) = reply.outcome { ghosts[sender].matched = (reply.term, index) }
-    case .request, .reply: break
+    case .request, .reply, .preVote, .preVoteReply, .timeoutNow, .readIndex, .readIndexReply,
+      .chunkWanted, .wiped, .change:
+      break
     }
   }
 

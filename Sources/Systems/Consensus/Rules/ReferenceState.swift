@@ -50,7 +50,7 @@ struct ReferenceState<Application: ReplicatedApplication>: Sendable {
   /// Takes in the next committed entry.
   mutating func apply(_ payload: RaftEntry<Application>.Payload, at index: Int) {
     switch payload {
-    case .noop: return
+    case .noop, .configuration: return
     case .openSession:
       if sessions.count == maxSessions, let idle = sessions.map({ $0.lastUse }).min() {
         sessions.removeAll { $0.lastUse == idle }

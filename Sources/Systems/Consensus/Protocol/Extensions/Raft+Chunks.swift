@@ -64,7 +64,8 @@ extension Raft {
           sessions: parts.flatMap { $0.sessions }, configurations: part.configurations)
       }
     }
-    send(.chunkWanted(incoming?.parts.count ?? 0), about: part.index, to: leader, &effects)
+    effects.send(
+      .chunkWanted(term: term, chunk: incoming?.parts.count ?? 0, snapshot: part.index), to: leader)
     return nil
   }
 }

@@ -34,24 +34,23 @@ extension Raft {
   }
 
   @inline(never)
-  mutating func receive(signal: RequestVote, from sender: NodeID, _ effects: inout Effects<Message>)
-  {
-    if let request = signal.asPreVote {
-      answerPreVote(request, from: sender, &effects)
-    } else if let (term, isGranted) = signal.asPreVoteReply {
+  mutating func receive(
+    ofExtension message: Message, from sender: NodeID, _ effects: inout Effects<Message>
+  ) {
+    switch message {
+    case .preVote(let request): answerPreVote(request, from: sender, &effects)
+    case .preVoteReply(let term, let isGranted):
       countPreVote(term: term, isGranted: isGranted, from: sender, &effects)
-    } else if let (term, addressee) = signal.asTimeoutNow {
-      takeOver(from: term, as: addressee, &effects)
-    } else if let number = signal.asReadIndex {
-      read(nil, for: sender, request: RequestID(number), &effects)
-    } else if let (number, index) = signal.asReadIndexReply {
-      learn(readIndex: index, of: number)
-    } else if let (term, chunk, index) = signal.asChunkWanted {
+    case .timeoutNow(let term, let addressee): takeOver(from: term, as: addressee, &effects)
+    case .readIndex(let number): read(nil, for: sender, request: RequestID(number), &effects)
+    case .readIndexReply(let number, let index): learn(readIndex: index, of: number)
+    case .chunkWanted(let term, let chunk, let index):
       sendChunk(chunk, of: index, wantedBy: sender, in: term, &effects)
-    } else if let newest = signal.asWiped {
+    case .wiped(let newest):
       if role.isLeader, newest > generation(of: sender) { tenure.wiped = (sender, newest) }
-    } else if let request = signal.asChange {
-      receive(request, &effects)
+    case .change(let request): receive(request, &effects)
+    case .requestVote, .voteReply, .append, .appendReply, .snapshot, .request, .reply:
+      preconditionFailure("this message belongs to no extension")
     }
   }
 

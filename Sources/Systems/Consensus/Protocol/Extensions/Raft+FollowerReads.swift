@@ -25,13 +25,13 @@ extension Raft {
         number: lastRead, client: client, request: request, query: query,
         deadline: effects.now + configuration.electionTimeout))
     effects.note("\(id) asks \(leader) for the index of its read \(lastRead)")
-    send(.readIndex(read: lastRead), to: leader, &effects)
+    effects.send(.readIndex(read: lastRead), to: leader)
   }
 
   /// Gives a follower its read index, and our commit index, for which it would otherwise wait a heartbeat interval.
   func tellReadIndex(of read: PendingRead, _ effects: inout Effects<Message>) {
     let follower: NodeID = read.client
-    send(.readIndexReply(read: read.request.number), about: read.readIndex, to: follower, &effects)
+    effects.send(.readIndexReply(read: read.request.number, index: read.readIndex), to: follower)
     guard let match = role.leadership?.followers[follower].matchIndex, match >= read.readIndex,
       log.term(at: match) != nil
     else { return }

@@ -20,8 +20,11 @@ extension Raft {
     effects.mark("pre-vote-started")
     effects.note("\(id) \(reason) and asks for pre-votes for term \(term.next)")
     preVotes = NodeSet()
+    var request: RequestVote = RequestVote(
+      term: term.next, lastIndex: log.lastIndex, lastTerm: log.lastTerm)
     for peer in peers where isVoter(peer) {
-      send(.preVote, about: log.lastIndex, in: term.next, to: peer, &effects)
+      request.addressee = generation(of: peer)
+      effects.send(.preVote(request), to: peer)
     }
     countPreVote(term: term.next, isGranted: true, from: id, &effects)
   }
@@ -33,9 +36,8 @@ extension Raft {
     guard request.addressee == generation else { return }
     let isOpen = request.term > term && !isLoyal(at: effects.now)
     let isGranted = isOpen && isUpToDate(request, &effects)
-    send(
-      .preVoteReply(isGranted: isGranted), in: isGranted ? request.term : term, to: candidate,
-      &effects)
+    effects.send(
+      .preVoteReply(term: isGranted ? request.term : term, isGranted: isGranted), to: candidate)
     if isOpen, !isGranted, mustStand(insteadOf: request) {
       askForPreVotes(because: "is a learner whose log holds up \(candidate),", &effects)
     }

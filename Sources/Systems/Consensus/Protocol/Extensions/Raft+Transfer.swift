@@ -27,7 +27,7 @@ extension Raft {
     effects.note("\(id), leader of term \(term), tells \(target) to start an election at once")
     tenure.transfer?.isTold = true
     tenure.hasSentTimeoutNow = true
-    send(.timeoutNow, to: target, &effects)
+    effects.send(.timeoutNow(term: term, addressee: generation(of: target)), to: target)
   }
 
   /// Obeys a TimeoutNow of our own term: an earlier leader cannot release voters from the lease of a later one.

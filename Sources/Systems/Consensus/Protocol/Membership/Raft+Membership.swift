@@ -66,7 +66,7 @@ extension Raft {
   {
     guard addressee != generation else { return false }
     // The last generation may have been another disk's too, so it never joins.
-    if generation < .max { send(.wiped(generation: generation), to: leader, &effects) }
+    if generation < .max { effects.send(.wiped(generation: generation), to: leader) }
     return true
   }
 
@@ -159,7 +159,7 @@ extension Raft {
 
   private mutating func propose(_ seats: Seats, _ effects: inout Effects<Message>) {
     assert(roster?.latest.index ?? .zero <= commitIndex, "changes do not overlap")
-    append(RaftEntry(term: term, payload: .noop, seats: seats), &effects)
+    append(RaftEntry(term: term, payload: .configuration(seats)), &effects)
     effects.mark("configuration-appended")
     if seats.isJoint { effects.mark("joint-consensus-entered") }
     effects.note(
@@ -176,7 +176,7 @@ extension Raft {
       let heir = voters.nodes.max(by: { followers[$0].matchIndex < followers[$1].matchIndex })
     else { return }
     effects.mark("leader-removed")
-    send(.timeoutNow, to: heir, &effects)
+    effects.send(.timeoutNow(term: term, addressee: generation(of: heir)), to: heir)
     resign(because: "is no voter any more", &effects)
   }
 }

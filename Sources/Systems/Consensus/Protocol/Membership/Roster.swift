@@ -45,7 +45,7 @@ struct Roster: Sendable {
   }
 }
 
-extension Roster.Version {
+extension Roster.Version: BinaryCodable, Visitable {
   func visitFields(_ visitor: inout some FieldVisitor) {
     visitor.visit(index)
     seats.visitFields(&visitor)

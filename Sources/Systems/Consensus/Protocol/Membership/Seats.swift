@@ -1,8 +1,8 @@
-import Determinism
+public import Determinism
 import ProtocolKit
 
 /// What an operator asks of the leader.
-struct ChangeRequest: Hashable, Sendable {
+public struct ChangeRequest: Hashable, Sendable {
   /// Servers that join as learners.
   var add: ServerSet = ServerSet()
   /// Learners that become voters.
@@ -12,6 +12,18 @@ struct ChangeRequest: Hashable, Sendable {
   var transfer: ServerSet = ServerSet()
 }
 
+extension ChangeRequest: Visitable {
+  /// Shows every field.
+  public func visitFields(_ visitor: inout some FieldVisitor) {
+    for set in [add, promote, remove, transfer] { visitor.visit(UInt64(set.bits)) }
+  }
+
+  var inWords: String {
+    [("add", add), ("promote", promote), ("remove", remove), ("transfer leadership to", transfer)]
+      .filter { !$1.isEmpty }.map { "\($0) \($1.inWords)" }.joined(separator: "; ")
+  }
+}
+
 /// A `reconfigure` step of the script.
 struct ScriptedChange: Hashable, Sendable {
   let time: Nanoseconds
@@ -19,7 +31,7 @@ struct ScriptedChange: Hashable, Sendable {
 }
 
 /// A cluster configuration, as a log entry holds it: who votes, and who only learns (chapter 4).
-struct Seats: Hashable, Sendable {
+public struct Seats: Hashable, Sendable {
   var voters: ServerSet
   /// The voters of the old configuration during joint consensus, and otherwise none.
   var outgoing: ServerSet = ServerSet()
