@@ -34,7 +34,7 @@ struct DynamoDefects: DefectSet {
   static let forgetsUnrepaired = DynamoDefects(rawValue: 1 << 5)
   /// Deletions are forgotten although a stand-in still keeps what they had deleted.
   ///
-  /// scylladb/scylladb#23712 and #24415. It includes `purgeForgetsTime`, so that its released runs repeat.
+  /// scylladb/scylladb#23712 and #24415.
   static let forgetsBeforeHints = DynamoDefects(rawValue: 1 << 6)
   /// A replica that has lost what it held under a key counts its versions from one again, under its old name.
   ///

@@ -111,7 +111,7 @@ extension DynamoServer {
   private mutating func noteTime(of keyed: KeyedCell, _ effects: inout Effects<Message>) {
     guard options.ordersWritesByQuorum, ring.isReplica(id, of: keyed.key),
       let time = keyed.cell.latest, store.latest.map({ $0 < time }) ?? true,
-      options.defects.isDisjoint(with: [.purgeForgetsTime, .forgetsBeforeHints])
+      !options.defects.contains(.purgeForgetsTime)
     else { return }
     clock.observe(time)
     keep(.pass(time), &effects)
