@@ -69,10 +69,6 @@ package enum VDSOCode {
     0xa900_380d,  // stp x13, x14, [x0]
     0xd280_0000,  // mov x0, #0
     0xd65f_03c0,  // ret
-  ]
-
-  /// The end of `gettimeofday` that makes the system call; it is also the entry if every reading is to trap.
-  private static let trappingTimeOfDay: [Int] = [
     // day_trap:
     0xd280_1528,  // mov x8, #169 ; SYS_gettimeofday
     0xd400_0001,  // svc #0
@@ -96,8 +92,7 @@ package enum VDSOCode {
   private enum Entry {
     static let clockGetTime: Int = 0
     static let getTimeOfDay: Int = clockGetTime + VDSOCode.clockGetTime.count
-    static let trappingTimeOfDay: Int = getTimeOfDay + VDSOCode.getTimeOfDay.count
-    static let clockGetResolution: Int = trappingTimeOfDay + VDSOCode.trappingTimeOfDay.count
+    static let clockGetResolution: Int = getTimeOfDay + VDSOCode.getTimeOfDay.count
     static let unsupported: Int = clockGetResolution + VDSOCode.clockGetResolution.count
   }
 
@@ -106,14 +101,13 @@ package enum VDSOCode {
   /// The bodies go to the unused room at the offset `spare`, and each function's entry becomes a branch to its body.
   /// `address` is that of the three words in the process.
   package static func patches(
-    for functions: [(name: String, offset: Int)], spare: Int, clockAt address: Int,
-    trapsTimeOfDay: Bool
+    for functions: [(name: String, offset: Int)], spare: Int, clockAt address: Int
   ) -> [(offset: Int, word: Int)] {
     let entries: [(offset: Int, word: Int)] = functions.map { name, offset in
       let entry: Int =
         switch name {
         case "clock_gettime": Entry.clockGetTime
-        case "gettimeofday": trapsTimeOfDay ? Entry.trappingTimeOfDay : Entry.getTimeOfDay
+        case "gettimeofday": Entry.getTimeOfDay
         case "clock_getres": Entry.clockGetResolution
         default: Entry.unsupported
         }
@@ -124,7 +118,7 @@ package enum VDSOCode {
       return (offset, jump << 32 | landingPad)
     }
     let parts: [[Int]] = [
-      clockGetTime, getTimeOfDay, trappingTimeOfDay, clockGetResolution, unsupported,
+      clockGetTime, getTimeOfDay, clockGetResolution, unsupported,
       // The two halves of `words`, and padding up to a whole word.
       [address & 0xffff_ffff, address >> 32, 0],
     ]

@@ -76,15 +76,13 @@ package enum VDSOCode {
   /// The two long bodies go to the unused room at the offset `spare`, and their functions' entries jump there.
   /// `address` is that of the three words in the process.
   package static func patches(
-    for functions: [(name: String, offset: Int)], spare: Int, clockAt address: Int,
-    trapsTimeOfDay: Bool
+    for functions: [(name: String, offset: Int)], spare: Int, clockAt address: Int
   ) -> [(offset: Int, word: Int)] {
     let entries = functions.map { name, offset -> (Int, [[UInt8]]) in
       switch name {
       case "clock_gettime": (offset, [jump(from: offset, to: spare)])
-      case "gettimeofday" where !trapsTimeOfDay:
-        (offset, [jump(from: offset, to: spare + timeOfDayOffset)])
-      case "gettimeofday", "time", "getcpu", "clock_getres": (offset, systemCall(named: name))
+      case "gettimeofday": (offset, [jump(from: offset, to: spare + timeOfDayOffset)])
+      case "time", "getcpu", "clock_getres": (offset, systemCall(named: name))
       default: (offset, unsupported)
       }
     }

@@ -48,16 +48,10 @@ struct ProgramImage {
   }
 
   let thread: TracedThread
-  /// Whether the process belongs to a server on a simulated machine, whose `gettimeofday` the vDSO answers without a
-  /// trap.
-  ///
-  /// A Maelstrom node, which talks through stdin and stdout, traps at each such call, since the runs of its published
-  /// seeds depend on that.
-  let isOfServer: Bool
   private let hasHooks: Bool
 
   init(thread: TracedThread, on host: Host?) {
-    (self.thread, isOfServer) = (thread, host != nil)
+    self.thread = thread
     hasHooks = host?.plan.breakpoints.preempts == true
   }
 
@@ -99,10 +93,8 @@ struct ProgramImage {
 
   private func patch(vdsoAt base: Int, clockAt address: Int) -> Bool {
     guard let (functions, spare) = Self.layout else { return false }
-    return VDSOCode.patches(
-      for: functions, spare: spare, clockAt: address, trapsTimeOfDay: !isOfServer
-    )
-    .allSatisfy { thread.trace(.pokeText, address: base + $0.offset, data: $0.word) == 0 }
+    return VDSOCode.patches(for: functions, spare: spare, clockAt: address)
+      .allSatisfy { thread.trace(.pokeText, address: base + $0.offset, data: $0.word) == 0 }
   }
 }
 #endif

@@ -13,7 +13,7 @@ extension CallTable {
       SystemCall(
         "gettimeofday", [.address, .address], probe: "clock_readings",
         all: .simulated(.poll) { ClockCalls($0).readTimeOfDay(into: $0[0], zone: $0[1]) },
-        note: "For a real server the vDSO answers most readings without a trap."),
+        note: "The vDSO answers most readings without a trap."),
       SystemCall(
         "time", [.address], probe: "clock_readings",
         all: .simulated(.poll) { ClockCalls($0).readSeconds(into: $0[0]) }),
