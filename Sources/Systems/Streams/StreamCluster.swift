@@ -51,7 +51,7 @@ struct StreamClusterRules: CompositeRules {
   mutating func observe(step: MachineStep<JobMessage>) throws(InvariantViolation) {
     guard job.isJudging else { return }
     job.now = step.instant
-    try job.observe(step)
+    job.observe(step)
   }
 
   mutating func observeSend(of message: JobMessage, from sender: NodeID, to recipient: NodeID)

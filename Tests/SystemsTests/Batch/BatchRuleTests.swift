@@ -129,25 +129,20 @@ struct BatchRuleTests {
     #expect(broken { try ghost.tick(at: time(151)) } == "batch-failure-detection")
   }
 
-  @Test(arguments: [true, false])
-  func anAuditTakesReportsAndTimeFromStepsAndIdlesWithoutThem(showsSteps: Bool) throws {
+  @Test func anAuditTakesReportsAndTimeFromSteps() throws {
     let shared = try configuration()
     var audit = BatchCluster.Audit(of: try cluster("").rest.first)
     let executor = shared.executors.nodes[0]
     let heard = MachineInput.message(
       BatchCluster.Message(content: .report(report(1))), from: executor)
     func lose(after input: MachineInput<BatchCluster.Message>, at now: Int64) throws {
-      if showsSteps {
-        try audit.observe(step: MachineStep(input, at: shared.scheduler, now: time(now)))
-      }
+      try audit.observe(step: MachineStep(input, at: shared.scheduler, now: time(now)))
       try audit.handle(.observation(.init(content: .lost(executor)), by: shared.scheduler))
     }
-    if showsSteps {
-      #expect(broken { try lose(after: heard, at: 0) } == "batch-failure-detection")
-    }
+    #expect(broken { try lose(after: heard, at: 0) } == "batch-failure-detection")
     try lose(after: .ofHost, at: 151)
     try audit.handle(.observation(.init(content: .ticked), by: shared.scheduler))
-    #expect(audit.caveats.waivers.map(\.rule) == (showsSteps ? [] : ["batch-completes"]))
+    #expect(audit.caveats.waivers.isEmpty)
   }
 
   @Test func aFetchTimesOutNeitherEarlyNorLate() throws {

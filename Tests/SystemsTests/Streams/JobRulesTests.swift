@@ -11,7 +11,6 @@ import Text
 struct JobRulesTests {
   private struct Job {
     var rules: JobRules
-    let showsSteps: Bool
     let coordinator: NodeID
     let worker: NodeID
     let source = TaskID(attempt: 1, vertex: .source, index: 0)
@@ -19,7 +18,7 @@ struct JobRulesTests {
     private var ends = [UInt64](repeating: 0, count: 3)
 
     /// Deploys the first attempt once its record is synced.
-    init(showsSteps: Bool = true) throws {
+    init() throws {
       let text = """
         {
           orrery: 1, name: "test", summary: "A test.",
@@ -32,7 +31,7 @@ struct JobRulesTests {
         """
       let scenario = try Scenario(SourceText(text, file: "test.json5"))
       let configuration = try StreamConfiguration(scenario, defects: [])
-      (rules, self.showsSteps) = (JobRules(configuration), showsSteps)
+      rules = JobRules(configuration)
       (coordinator, worker) = (configuration.coordinator, configuration.workers[0])
       try show(.recorded(JobRecord(attempt: 1), at: JournalPosition(1)))
       let placement = [WorkerID(node: worker, life: 0)]
@@ -47,9 +46,8 @@ struct JobRulesTests {
     mutating func step(
       _ input: MachineInput<JobMessage> = .ofHost, at milliseconds: Int64 = 0, synced: UInt64 = 1
     ) throws {
-      guard showsSteps else { return }
       let now = LocalTime(nanoseconds: milliseconds * 1_000_000)
-      try rules.observe(
+      rules.observe(
         MachineStep(input, at: coordinator, now: now, synced: JournalPosition(synced))
       )
     }
@@ -59,7 +57,6 @@ struct JobRulesTests {
     {
       try step(at: milliseconds, synced: synced)
       try rules.observeSend(of: message, from: coordinator)
-      if !showsSteps { try rules.observeSync(through: JournalPosition(synced)) }
     }
 
     /// Lets a broker commit a record.
@@ -156,9 +153,8 @@ struct JobRulesTests {
         == "streams-checkpoint-durable")
   }
 
-  @Test(arguments: [true, false])
-  func `a checkpoint is announced once it is synced`(showsSteps: Bool) throws {
-    var job = try Job(showsSteps: showsSteps)
+  @Test func `a checkpoint is announced once it is synced`() throws {
+    var job = try Job()
     let record = JobRecord(attempt: 1, checkpoint: CheckpointID(attempt: 1, number: 1))
     job.rules.control.unsynced.write(.init(record: record), at: JournalPosition(2))
     #expect(broken { try job.announce(status(completed: 1)) } == "streams-checkpoint-durable")
@@ -203,16 +199,6 @@ struct JobRulesTests {
     var (right, wrong) = try (job(windowFrom: 0), job(windowFrom: 200))
     try right.rules.judgeOutput()
     #expect(broken { try wrong.rules.judgeOutput() } == "streams-equals-sequential")
-  }
-
-  @Test func `without steps the rules about time and liveness decide nothing`() throws {
-    var job = try Job(showsSteps: false)
-    try job.show(.idle(partition: 0, by: job.source))
-    try job.show(.restarts(.checkpointExpired))
-    job.rules.handle(.heal)
-    try job.rules.observeEnd()
-    #expect(job.rules.counts[.restartHasCause] == 0)
-    #expect(job.rules.caveats.waivers.contains { $0.rule == "streams-job-recovers" })
   }
 
   @Test func `the loss of a disk ends no second life`() throws {

@@ -6,15 +6,15 @@ extension BatchCluster {
   /// The rules of batch processing, for a host's rules to keep.
   ///
   /// It needs the steps, sends and observations of its own nodes, the brokers' observations, and every fault notice.
-  /// It ignores those of other nodes. Without steps, the rules about scheduling and time decide nothing.
+  /// It ignores those of other nodes.
   public struct Audit: Sendable {
     private let configuration: BatchConfiguration
     private var log: VisibleRecords
     private var tasks: TaskGhost
     private var jobs: JobGhost
     private var scheduler: SchedulerGhost
-    /// The clock of the node that takes the present step; nil if the host shows no steps.
-    private var clock: LocalTime?
+    /// The clock of the node that takes the present step.
+    private var clock: LocalTime = LocalTime(nanoseconds: 0)
 
     /// The rules; their names begin with `batch-`.
     public static var rules: [Rule] { TaskGhost.rules + SchedulerGhost.rules + JobGhost.rules }
@@ -48,7 +48,7 @@ extension BatchCluster {
       case .step(let step): try observe(step: step)
       case .send(let message, let sender, let recipient):
         try tasks.judge(message.content, from: sender, to: recipient)
-        if clock != nil { scheduler.note(message.content, to: recipient) }
+        scheduler.note(message.content, to: recipient)
       case .observation(let deed, let node): try observe(deed.content, by: node)
       case .fault(let notice): handle(notice)
       case .end: try jobs.judgeEnd()
@@ -83,15 +83,15 @@ extension BatchCluster {
       case .committed(let job, let files, let duration):
         try jobs.commit(job, rows: try tasks.commit(files, of: job), after: duration)
         scheduler.commit()
-      case .lost(let executor): if let clock { try scheduler.lose(executor, at: clock) }
+      case .lost(let executor): try scheduler.lose(executor, at: clock)
       case .ticked:
         jobs.tick(at: clock)
-        if let clock { try scheduler.tick(at: clock) }
+        try scheduler.tick(at: clock)
       case .retried: try scheduler.judgeRepair()
-      case .scheduled: if let clock { try scheduler.judgeLaunches(at: clock) }
-      case .begun(let attempt): if let clock { tasks.fetches[node].begin(attempt, at: clock) }
+      case .scheduled: try scheduler.judgeLaunches(at: clock)
+      case .begun(let attempt): tasks.fetches[node].begin(attempt, at: clock)
       case .gathered(let attempt): tasks.fetches[node].gather(attempt)
-      case .beat: if let clock { try tasks.beat(of: node, at: clock) }
+      case .beat: try tasks.beat(of: node, at: clock)
       case .computed(let block, let count):
         try tasks.compute(block, from: count)
         try jobs.judgeImport(block)

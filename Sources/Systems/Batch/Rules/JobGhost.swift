@@ -116,8 +116,7 @@ struct JobGhost: RuleKeeper, Sendable {
   mutating func heal() { healed = (job, inputs.map(\.count)) }
 
   /// Compares the scheduler's clock with the phases; a scheduler that stalls earns no waiver.
-  mutating func tick(at now: LocalTime?) {
-    guard let now else { return mistiming = "a host that shows no steps" }
+  mutating func tick(at now: LocalTime) {
     let (healsAt, lastStart) = (configuration.healsAt, configuration.lastStart)
     if healed == nil ? now >= lastStart : healsAt - now > (lastStart - healsAt) / 2 {
       mistiming = "a clock that is off by much of phases.quiet"

@@ -6,8 +6,7 @@ extension StreamJob {
   /// The rules of one job, for a host's rules to keep.
   ///
   /// It needs the steps, sends and observations of the job's own nodes and of no other job's, the observations of the
-  /// log, and every fault notice. Without steps it needs the synced position after each event, and the rules about
-  /// time and liveness decide nothing.
+  /// log, and every fault notice.
   public struct Audit: Sendable {
     private var job: JobRules
 
@@ -47,16 +46,9 @@ extension StreamJob {
     /// Takes note of the true time, which only the metrics need.
     public mutating func advance(to now: Instant) { job.now = now }
 
-    /// Judges what a node has sent in an event by what it has synced; steps make that needless.
-    public mutating func observe(synced: JournalPosition, at node: NodeID)
-      throws(InvariantViolation)
-    {
-      if node == job.configuration.coordinator { try job.observeSync(through: synced) }
-    }
-
     /// Takes note of an input that a node is about to handle.
     public mutating func observe(step: MachineStep<Message>) throws(InvariantViolation) {
-      try job.observe(step.embedded(\.content))
+      job.observe(step.embedded(\.content))
     }
 
     /// Judges an event.

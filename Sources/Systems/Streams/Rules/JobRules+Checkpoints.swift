@@ -14,8 +14,6 @@ struct ControlGhost: Sendable {
 
   var durable: Entry = Entry()
   var unsynced: DurableGhost<Entry> = DurableGhost()
-  /// What the coordinator has sent in this event; without steps, its disk is known only afterwards.
-  var sent: [JobMessage] = []
   /// The latest heartbeat of each worker that this life of the coordinator has had, by its clock.
   var heard: SortedMap<NodeID, (life: Int, at: LocalTime)> = SortedMap()
   var trigger: (id: CheckpointID, at: LocalTime)?
@@ -31,10 +29,10 @@ struct ControlGhost: Sendable {
 /// Checkpoints, restores and restarts.
 extension JobRules {
   @inline(__always)
-  mutating func observe(_ step: MachineStep<JobMessage>) throws(InvariantViolation) {
+  mutating func observe(_ step: MachineStep<JobMessage>) {
     clock = step.now
     guard step.node == configuration.coordinator else { return }
-    try observeSync(through: step.synced)
+    observeSync(through: step.synced)
     guard case .message(.heartbeat(let life, _, _), let worker) = step.input else { return }
     if life >= control.heard[worker]?.life ?? 0 { control.heard[worker] = (life, step.now) }
   }
@@ -42,8 +40,7 @@ extension JobRules {
   mutating func observeSend(of message: JobMessage, from sender: NodeID) throws(InvariantViolation)
   {
     switch message {
-    case .deploy, .status:
-      if clock == nil { control.sent.append(message) } else { try judge(announcement: message) }
+    case .deploy, .status: try judge(announcement: message)
     case .heartbeat(_, let attempt, true) where attempts[attempt]?.failed.contains(sender) == false:
       attempts[existing: attempt].failed.append(sender)
     case .acknowledge(let id, let state):
@@ -141,8 +138,8 @@ extension JobRules {
       && parts.flatMap(\.transactions).allSatisfy(state.transactions.contains)
   }
 
-  /// Learns what the coordinator's disk has, and judges what has waited for that.
-  mutating func observeSync(through synced: JournalPosition) throws(InvariantViolation) {
+  /// Learns what the coordinator's disk has.
+  private mutating func observeSync(through synced: JournalPosition) {
     while let entry = control.unsynced.takeDurable(through: synced) {
       control.durable = entry
       let id = entry.record.checkpoint
@@ -150,7 +147,6 @@ extension JobRules {
       attempts[existing: id.attempt].durable = id.number
       progress.completed(at: attempts[existing: id.attempt].parallelism)
     }
-    while let message = control.sent.popLast() { try judge(announcement: message) }
   }
 
   private mutating func judge(announcement message: JobMessage) throws(InvariantViolation) {
@@ -164,7 +160,7 @@ extension JobRules {
       otherwise: "a checkpoint was announced before it was durable",
       detail: "the coordinator announces \(id), but has synced only \(stored.checkpoint)")
     let next = CheckpointID(attempt: status.attempt, number: status.triggered)
-    if let clock, status.triggered > 0, control.trigger?.id != next {
+    if status.triggered > 0, control.trigger?.id != next {
       control.trigger = (next, clock)
     }
     guard status.isDraining else { return }
@@ -195,7 +191,7 @@ extension JobRules {
     let attempt = control.last.record.attempt
     control.ended = attempt
     if case .rescale = cause {} else { progress.fail(attempt, at: now) }
-    guard let time = clock else { return }
+    let time: LocalTime = clock
     let ghost = attempts[attempt]
     let live = control.heard.values.count { time - $0.at < runtime.heartbeatTimeout }
     let hasCause =

@@ -50,10 +50,6 @@ extension JobRules {
   /// timeout is overload, as in Flink: each attempt repeats that output. One that waits while nothing moves is a bug.
   var strandedBy: String? {
     if progress.dead.contains(configuration.coordinator) || liveWorkers == 0 { return "death" }
-    // Only the coordinator's clock tells a slow job from a broken one.
-    if clock == nil, progress.heal != nil, !control.durable.isFinal || !outputs.pending.isEmpty {
-      return "a host that shows no steps"
-    }
     return progress.busyExpiries >= 2 && !control.durable.isFinal
       ? "runtime.checkpoint_timeout, which expires while the sink is still writing" : nil
   }
@@ -155,7 +151,7 @@ extension JobRules {
     progress.isCutShort =
       now - lastInput < grace
       || control.lastHeardAt.map { $0 - configuration.drainsAt < grace } ?? false
-    if clock != nil { try judgeRecovery(since: healed + grace) }
+    try judgeRecovery(since: healed + grace)
     guard !progress.isCutShort else { return }
     try judgeDrain()
     try judgeOutput()

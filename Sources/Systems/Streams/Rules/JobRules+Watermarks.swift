@@ -13,7 +13,7 @@ extension JobRules {
     throws(InvariantViolation)
   {
     let ghost = attempts[existing: task.attempt].partitions[partition]
-    let silence = clock.map { $0 - (ghost.readAt ?? $0) } ?? job.idleTimeout
+    let silence = clock - (ghost.readAt ?? clock)
     let next = EventRecord.ID(partition: partition, offset: ghost.position)
     try require(
       .idleHasCause,

@@ -16,8 +16,8 @@ struct JobRules: RuleKeeper, Sendable {
   var counts: RuleCounts<StreamRule> = RuleCounts()
   /// The true time, for metrics.
   var now: Instant = .start
-  /// The clock of the node that takes the present step; nil if the host shows no steps.
-  var clock: LocalTime?
+  /// The clock of the node that takes the present step.
+  var clock: LocalTime = LocalTime(nanoseconds: 0)
   private var records: VisibleRecords
   private(set) var inputs: [ChunkedLog<Logged>]
   var attempts: SortedMap<Int, AttemptGhost> = SortedMap()
