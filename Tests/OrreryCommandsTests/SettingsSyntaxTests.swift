@@ -88,7 +88,7 @@ import Text
       for damaged in [head, head + tail]
         + ["\n", ":", "{{", "- ", "&", "]"].map({ head + $0 + tail })
       {
-        if (try? DeploymentFiles([SourceText(damaged, file: "f.yml")])) == nil { refused += 1 }
+        if (try? DeploymentReading(["f.yml": damaged], for: .kafka)) == nil { refused += 1 }
       }
     }
     #expect(refused > 0 && refused < text.count * 4)

@@ -75,14 +75,12 @@ import Text
         == "24s 4s 4s semi-sync remote-apply")
   }
 
-  @Test func `a stock file goes to its product, and its include gets a warning`() throws {
+  @Test func `a stock file goes to its product`() throws {
     let bench = try Workbench()
-    try bench.write("port = 5432\ninclude_dir = 'conf.d'\n", to: "postgresql.conf")
+    try bench.write("port = 5432\n", to: "postgresql.conf")
     try bench.write("port = 5432\n", to: "postgresql.auto.conf")
     _ = try bench.orrery("new scenario postgres postgresql.conf postgresql.auto.conf")
     #expect(try bench.read("postgres.json5").contains(#"conf", "postgresql.auto.conf"]"#))
-    let errors = try bench.orrery("list settings postgres.json5").errors
-    #expect(errors.contains("postgresql.conf:2: warning: include_dir: is not followed"))
   }
 
   @Test func `the slot's settings reach the connector`() throws {

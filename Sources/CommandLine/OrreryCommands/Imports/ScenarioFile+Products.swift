@@ -33,9 +33,7 @@ extension ScenarioFile {
       (name, value) throws(ScenarioError) in
       let isBeside: Bool = value.span.origin?.file == path && !name.hasPrefix("/")
       let file: String = isBeside ? folder + name : name
-      guard let content = settingsFile(at: file) else {
-        throw value.failure("names \(file), which cannot be read", hint: settingsFileHint)
-      }
+      let content: [UInt8] = try settingsFile(at: file, namedBy: value)
       bytes += content
       let whole: SourceText = SourceText(settings: content, file: file)
       let numbers: [Int] = ignored.filter { $0.origin?.file == file }.map(\.start.line)
@@ -44,6 +42,22 @@ extension ScenarioFile {
   }
 
   static let settingsFileHint: String = "it must be a regular file of at most 1 MiB"
+
+  /// Reads a file that a configuration file includes.
+  static func includedFile(at path: String, by directive: ProductValue) throws(ScenarioError)
+    -> SourceText
+  {
+    SourceText(settings: try settingsFile(at: path, namedBy: directive), file: path)
+  }
+
+  private static func settingsFile(at path: String, namedBy value: ProductValue)
+    throws(ScenarioError) -> [UInt8]
+  {
+    guard let content = settingsFile(at: path) else {
+      throw value.failure("names \(path), which cannot be read", hint: settingsFileHint)
+    }
+    return content
+  }
 
   /// The content of a configuration file; nil for a device, a pipe or a file past the limit.
   static func settingsFile(at path: String) -> [UInt8]? {

@@ -11,7 +11,7 @@ extension NewCommand {
     let others: [SourceText] = try deployment(of: files).others
     var placements: [Placement] = []
     for file in others where paths.contains(file.file) {
-      placements.append(try placement(of: file, among: sections))
+      placements.append(try placement(of: file, among: sections, listed: files))
     }
     let shared: [SourceText] = files.filter { !others.contains($0) }
     for index in sections.indices {
@@ -43,8 +43,11 @@ extension NewCommand {
       if reading.summary == whole.summary { needed = rest }
     }
     return needed.map { file in
+      // A setting of an included file counts for each of the listed ones.
       let names: Set<String> = Set(
-        (whole.implied + whole.values).filter { $0.span.origin == file }.map(\.name))
+        (whole.implied + whole.values).filter { value in
+          value.span.origin == file || !needed.contains { $0 == value.span.origin }
+        }.map(\.name))
       let entries: [Translation.Entry] = section.translation.entries.filter {
         !names.isDisjoint(with: $0.names)
       }
@@ -80,7 +83,9 @@ extension NewCommand {
   }
 
   private func deployment(of files: [SourceText]) throws(CommandFailure) -> DeploymentFiles {
-    try ScenarioFile.translating { () throws(ScenarioError) in try DeploymentFiles(files) }
+    try ScenarioFile.translating { () throws(ScenarioError) in
+      try DeploymentFiles(files, reading: ScenarioFile.includedFile)
+    }
   }
 }
 

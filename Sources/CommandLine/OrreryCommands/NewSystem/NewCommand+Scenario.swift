@@ -82,12 +82,14 @@ extension NewCommand {
   }
 
   /// The section that models the most of the settings in a product's own file.
-  func placement(of file: SourceText, among sections: [Section]) throws(CommandFailure) -> Placement
+  func placement(of file: SourceText, among sections: [Section], listed: [SourceText])
+    throws(CommandFailure) -> Placement
   {
     let path: String = file.file
-    let entries: [[Translation.Entry]] = sections.map { product, translation in
-      let names: Set<String> = Set(((try? product.values(in: file)) ?? []).map(\.name))
-      return translation.entries.filter { !names.isDisjoint(with: $0.names) }
+    var entries: [[Translation.Entry]] = []
+    for (product, translation) in sections {
+      let names: [String] = try names(in: file, of: product, listed: listed)
+      entries.append(translation.entries.filter { $0.names.contains(where: names.contains) })
     }
     // A stock file may set nothing that is modelled; then its name decides.
     let most: Int? = entries.map(\.count).max()
@@ -109,5 +111,17 @@ extension NewCommand {
       )
     }
     return (path, best, entries[best])
+  }
+
+  /// The names that a file and its includes set; none if it is not in the product's syntax.
+  private func names(in file: SourceText, of product: RealProduct, listed: [SourceText])
+    throws(CommandFailure) -> [String]
+  {
+    guard (try? product.values(in: file)) != nil else { return [] }
+    return try ScenarioFile.translating { () throws(ScenarioError) in
+      var includes: Includes = Includes(among: listed)
+      return try includes.values(in: [file], of: product, reading: ScenarioFile.includedFile)
+        .map(\.name)
+    }
   }
 }

@@ -196,11 +196,14 @@ package struct ProductScenario: Sendable {
     }
     let own: [ProductValue] = FileSyntax.values(of: section.removing([Self.filesKey]), in: source)
     let deployment: DeploymentFiles = try DeploymentFiles(
-      files, profiles: own.last { $0.name == SpringProfiles.key })
+      files, profiles: own.last { $0.name == SpringProfiles.key }, reading: read)
+    if let refusal = deployment.refusal { throw refusal }
     let reading: DeploymentFiles.Reading = deployment.reading(for: product, in: protocolName)
-    deployments.append((deployment, reading.warnings))
-    var given: [ProductValue] = reading.implied
-    for file in deployment.others { given += try product.values(in: file) }
+    var includes: Includes = Includes(among: files)
+    let given: [ProductValue] =
+      try reading.implied + includes.values(in: deployment.others, of: product, reading: read)
+    let skipped: [String] = includes.skipped.map { $0.unreadWarning(for: product.name) }
+    deployments.append((deployment, reading.warnings + skipped))
     return given + reading.values + own.filter { $0.name != SpringProfiles.key }
       + changes.filter { $0.name != Self.filesKey }
   }

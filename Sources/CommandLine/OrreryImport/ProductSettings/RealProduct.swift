@@ -24,6 +24,8 @@ package struct RealProduct: Sendable {
   package let protocols: [String]
   /// The syntax of the product's configuration files, unless a file's name or content shows another.
   let syntax: FileSyntax
+  /// How the product's files include others; nil if they cannot.
+  var includes: IncludeStyle?
   /// The name of other software that a scenario file must configure along with this one, as Patroni needs `postgresql`
   /// for that server's defaults.
   var needs: String?
@@ -34,6 +36,8 @@ package struct RealProduct: Sendable {
   let translate: @Sendable (inout Translation) throws(ScenarioError) -> Void
 
   /// Parses one of this software's configuration files, such as `postgresql.conf`, into its names and values.
+  ///
+  /// It follows no includes; `Includes` does.
   package func values(in file: SourceText) throws(ScenarioError) -> [ProductValue] {
     try (FileSyntax(of: file) ?? syntax).values(in: file)
   }

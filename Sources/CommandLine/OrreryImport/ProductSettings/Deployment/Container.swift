@@ -12,7 +12,7 @@ struct Container {
   var arguments: [ProductValue] = []
   /// The paths in the service's `env_file`.
   var variableFiles: [ProductValue] = []
-  /// The host paths that the container mounts, and the files that its service extends.
+  /// The host paths that the container mounts.
   var mounts: [ProductValue] = []
   /// Whether Compose starts the service only when a profile is chosen.
   var isOptional: Bool = false
@@ -52,9 +52,6 @@ struct Container {
 /// Unlike `ComposeProject`, this keeps the line of each value for warnings, accepts fragments, and ignores the user's
 /// shell.
 extension Container {
-  /// The most Compose services that are followed through their `extends` keys, so that a cycle ends.
-  private static let longestExtendsChain: Int = 16
-
   /// Returns the services of a YAML document, or nil if it is no Compose file.
   ///
   /// In version 1 of the Compose format, the services are the top-level keys.
@@ -70,24 +67,7 @@ extension Container {
   }
 
   /// Fills in this container's image, command, environment and mounts from the YAML of a Compose service.
-  ///
-  /// The services in `others` that it `extends` are read first.
-  mutating func read(
-    service: YAMLNode, among others: [(key: String, value: YAMLNode)],
-    with placeholders: inout Placeholders
-  ) {
-    var chain: [YAMLNode] = [service]
-    while chain.count < Self.longestExtendsChain, let base = chain[0]["extends"],
-      base["file"] == nil,
-      let next = others.first(where: { $0.key == (base["service"] ?? base).text })
-    {
-      chain.insert(next.value, at: 0)
-    }
-    for node in chain { read(service: node, with: &placeholders) }
-    mounts += chain.compactMap { $0["extends"]?["file"]?.value.renamed("extends") }
-  }
-
-  private mutating func read(service: YAMLNode, with placeholders: inout Placeholders) {
+  mutating func read(service: YAMLNode, with placeholders: inout Placeholders) {
     if let node = service["image"] { image = placeholders.resolved(node.value).text.lowercased() }
     if let node = service["entrypoint"] { entrypoint = Self.words(of: node, with: &placeholders) }
     if let node = service["command"] { arguments = Self.words(of: node, with: &placeholders) }

@@ -31,9 +31,7 @@ extension DeploymentFiles {
       assignments += agreed
       let files: [ProductValue] = all.flatMap { container in
         container.variableFiles
-          + container.mounts.filter {
-            $0.name == "extends" || Self.mounted.contains($0.text.fileName)
-          }
+          + container.mounts.filter { Self.mounted.contains($0.text.fileName) }
       }
       unread += files.filter { file in !paths.contains { $0.fileName == file.text.fileName } }.map {
         (product.name, $0)
@@ -70,29 +68,12 @@ extension DeploymentFiles {
         && !all.contains { $0.obstacle == nil && $0.value.name == implied.value.name }
     }
     for application in applications { used.formUnion(application.used) }
+    refusal = applications.lazy.compactMap(\.refusal).first
     noteFiles(besideThoseOf: applications.flatMap(\.profiles.active))
   }
 
-  /// Records the files that Spring would load besides the given ones: those of `spring.config.import`, and
-  /// `application-PROFILE.yml` and the like.
+  /// Records the files that Spring would load besides the given ones, such as `application-PROFILE.yml`.
   private mutating func noteFiles(besideThoseOf profiles: [String]) {
-    let imports: [ProductValue] = springDocuments.flatMap(\.values).filter {
-      $0.name.hasPrefix("spring.config.import")
-    }
-    for value in imports {
-      for item in value.text.split(separator: ",") {
-        guard
-          let name = item.firstMatch(of: /[\w.-]*\.(?:ya?ml|properties|env)\b/).map({
-            String($0.output)
-          }),
-          !paths.contains(where: { $0.fileName == name })
-        else { continue }
-        let clients: [RealProduct] = [
-          .kafkaProducer, .kafkaConsumer, .rabbitMQClient, .cassandraDriver,
-        ]
-        unread += clients.map { ($0.name, value.renamed(value.name, meaning: name)) }
-      }
-    }
     let suffixes: [String] = [""] + profiles.map { "-" + $0 }
     for path in springDocuments.map(\.path) where path.fileName.hasPrefix("application") {
       companions += suffixes.flatMap { suffix in

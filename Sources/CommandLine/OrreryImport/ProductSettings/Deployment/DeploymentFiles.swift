@@ -45,6 +45,9 @@ package struct DeploymentFiles {
   /// none is reported twice.
   var seen: Set<String> = []
   let paths: [String]
+  var includes: Includes
+  /// Why an import of one of Spring's active documents cannot be followed.
+  var refusal: ScenarioError?
 
   var springDocuments: [SpringApplication.Document] = []
   private var composeDocuments: [YAMLNode] = []
@@ -53,9 +56,11 @@ package struct DeploymentFiles {
 
   /// Parses Compose, Kubernetes, Spring and `.env` files, and extracts their settings; `profiles`, if given, overrides
   /// their `spring.profiles.active`.
-  package init(_ files: [SourceText], profiles: ProductValue? = nil) throws(ScenarioError) {
-    paths = files.map(\.file)
-    for file in files { try sort(file) }
+  package init(
+    _ files: [SourceText], profiles: ProductValue? = nil, reading read: Includes.FileReader
+  ) throws(ScenarioError) {
+    (paths, includes) = (files.map(\.file), Includes(among: files))
+    for file in files where !includes.hasIncluded(file.file) { try sort(file, reading: read) }
     // The file of a profile need not have any of Spring's own keys.
     for file in others
     where !springDocuments.isEmpty && SpringProfiles.profile(ofFile: file.file) != nil {
@@ -63,8 +68,10 @@ package struct DeploymentFiles {
       springDocuments += try (FileSyntax(of: file) ?? .properties).documents(in: file)
         .map { SpringApplication.Document(path: file.file, values: $0) }
     }
+    followImports(reading: read)
     let loose: [ProductValue] = variableFiles.flatMap(\.values)
-    readServices()
+    try readServices(reading: read)
+    others = others.filter { !includes.hasIncluded($0.file) }
     readServers()
     let isLoose: Bool = composeDocuments.isEmpty && !loose.isEmpty
     var placeholders: Placeholders = Placeholders(.compose, variables: loose)
@@ -110,8 +117,7 @@ package struct DeploymentFiles {
       if let text { reading.warnings.append("\(value.location): \(text)") }
     }
     for (owner, file) in unread where owner == product.name {
-      reading.warnings.append(
-        "\(file.location): warning: \(file.text) is not read: add it to the files of \(owner)")
+      reading.warnings.append(file.unreadWarning(for: owner))
     }
     return reading
   }
@@ -120,7 +126,9 @@ package struct DeploymentFiles {
 /// Sorts the user's files into Compose, Kubernetes, Spring and `.env` files, and reads the containers that they define.
 extension DeploymentFiles {
   /// Parses a file and stores it as a Compose, Kubernetes, Spring or `.env` file; any other file goes to `others`.
-  private mutating func sort(_ file: SourceText) throws(ScenarioError) {
+  private mutating func sort(_ file: SourceText, reading read: Includes.FileReader)
+    throws(ScenarioError)
+  {
     guard !FileSyntax.isJSON(file), let syntax = FileSyntax(of: file), syntax != .ini else {
       return others.append(file)
     }
@@ -131,9 +139,11 @@ extension DeploymentFiles {
     let documents: [[ProductValue]] =
       syntax == .yaml ? nodes.map { $0.values() } : try syntax.documents(in: file)
     if nodes.contains(where: { $0["apiVersion"] != nil && $0["kind"] != nil }) {
-      for node in nodes { read(manifest: node) }
+      for node in nodes { self.read(manifest: node) }
     } else if nodes.contains(where: { Self.isCompose($0, named: file.file.fileName) }) {
-      composeDocuments += nodes
+      for node in nodes {
+        composeDocuments += try withIncluded(node, below: [file.file], reading: read)
+      }
       companions.append(file.file.folderPrefix + ".env")
     } else if documents.joined().contains(where: { SpringApplication.has($0.name) }) {
       springDocuments += documents.map { SpringApplication.Document(path: file.file, values: $0) }
@@ -146,7 +156,8 @@ extension DeploymentFiles {
   ///
   /// The key `services` alone does not tell: a Spring application may have it, and version 1 of Compose lacks it.
   private static func isCompose(_ document: YAMLNode, named name: String) -> Bool {
-    Container.services(in: document) != nil
+    if name.contains("compose"), document["include"] != nil { return true }
+    return Container.services(in: document) != nil
       && (name.contains("compose") || document["services"] != nil && document["spring"] == nil)
   }
 
@@ -166,7 +177,7 @@ extension DeploymentFiles {
 
   /// Reads each service of the Compose files as a container; where several files define one service, a later file
   /// overrides the earlier ones.
-  private mutating func readServices() {
+  private mutating func readServices(reading read: Includes.FileReader) throws(ScenarioError) {
     let referred: [String] = composeDocuments.flatMap { Container.services(in: $0) ?? [] }
       .flatMap { $0.value["env_file"]?.items ?? [] }.map { ($0["path"] ?? $0).value.text.fileName }
     let shared: [ProductValue] =
@@ -180,7 +191,9 @@ extension DeploymentFiles {
       for (name, node) in members {
         if !services.contains(where: { $0.name == name }) { services.append(Container(name: name)) }
         let index: Int = services.firstIndex { $0.name == name } ?? 0
-        services[index].read(service: node, among: members, with: &placeholders)
+        for part in try withBases(node, among: members, reading: read) {
+          services[index].read(service: part, with: &placeholders)
+        }
       }
       assignments += (document["configs"]?.values() ?? []).flatMap(\.mentions).map {
         Assignment($0, for: nil)
@@ -203,5 +216,12 @@ extension DeploymentFiles {
   private static func path(of file: ProductValue) -> String {
     let name: String = String(file.text.trimmingPrefix("./"))
     return name.hasPrefix("/") ? name : (file.span.origin?.file.folderPrefix ?? "") + name
+  }
+}
+
+extension ProductValue {
+  /// The warning that the file which this value names is missing from those of a product.
+  func unreadWarning(for product: String) -> String {
+    "\(location): warning: \(text) is not read: add it to the files of \(product)"
   }
 }

@@ -5,8 +5,27 @@ import Text
 struct SpringApplication {
   /// The settings of one document in a YAML or properties file of Spring.
   struct Document {
+    /// The listed file that has the document, or that imports it; it decides the document's rank.
     let path: String
     let values: [ProductValue]
+    var isImported: Bool = false
+    /// The conditions of the documents that import this one.
+    var inherited: [[String]] = []
+    /// Why one of the document's imports cannot be followed.
+    var refusal: ScenarioError?
+
+    /// Lists of profile expressions; the document applies if one expression of each list holds.
+    var conditions: [[String]] {
+      ([[fileProfile].compactMap(\.self), SpringProfiles.conditions(of: values)] + inherited)
+        .filter { !$0.isEmpty }
+    }
+
+    /// Returns a document that this one imports, perhaps from the variant of a file for a profile.
+    func importing(_ values: [ProductValue], for profile: String?) -> Document {
+      Document(
+        path: path, values: values, isImported: true,
+        inherited: conditions + [[profile].compactMap(\.self)])
+    }
 
     var fileProfile: String? { SpringProfiles.profile(ofFile: path) }
 
@@ -23,6 +42,8 @@ struct SpringApplication {
 
   let profiles: SpringProfiles
   private(set) var assignments: [Assignment] = []
+  /// Why an import of an active document cannot be followed.
+  private(set) var refusal: ScenarioError?
   /// The names that the application's placeholders, such as `${app.acks}`, refer to, in lower case and without
   /// punctuation.
   private(set) var used: Set<String> = []
@@ -52,10 +73,8 @@ struct SpringApplication {
   init(_ given: [Document], environment: [ProductValue]) {
     let documents: [Document] = given.filter(\.isYAMLOfSpring) + given.filter { !$0.isYAMLOfSpring }
     let common: [ProductValue] =
-      documents.filter {
-        $0.fileProfile == nil && $0.platform == nil
-          && SpringProfiles.conditions(of: $0.values).isEmpty
-      }.flatMap(\.values) + environment
+      documents.filter { $0.platform == nil && $0.conditions.isEmpty }.flatMap(\.values)
+      + environment
     var placeholders: Placeholders = Placeholders(.spring, variables: common)
     let profiles: SpringProfiles = SpringProfiles(
       common.filter { $0.name.normalizedName.hasPrefix("springprofiles") }.map {
@@ -63,6 +82,7 @@ struct SpringApplication {
       })
     self.profiles = profiles
     let active: [Document] = documents.filter { obstacle(to: $0) == nil }
+    refusal = active.lazy.compactMap(\.refusal).first
     // The file of a profile replaces the common ones, and those of the profiles before it.
     let ordered: [Document] = ([nil] + profiles.active).flatMap { profile in
       active.filter { $0.fileProfile == profile }
@@ -89,9 +109,7 @@ struct SpringApplication {
   /// nil if the document applies.
   private func obstacle(to document: Document) -> String? {
     if let platform = document.platform { return "it is only for the platform \(platform)" }
-    let conditions: [String] = SpringProfiles.conditions(of: document.values)
-    let lists: [[String]] = [[document.fileProfile].compactMap(\.self), conditions]
-    return lists.first { !$0.isEmpty && !$0.contains(where: profiles.satisfy) }.map {
+    return document.conditions.first { !$0.contains(where: profiles.satisfy) }.map {
       "the profile \($0.joined(separator: ", ")) is not active; "
         + "to change that, set \"\(SpringProfiles.key)\" in the section"
     }

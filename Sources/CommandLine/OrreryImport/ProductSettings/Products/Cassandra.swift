@@ -17,7 +17,7 @@ extension RealProduct {
   /// clients.
   static let cassandraDriver: RealProduct = RealProduct(
     name: "cassandra-driver", title: "Apache Cassandra's Java driver 4.18", protocols: ["dynamo"],
-    syntax: .hocon
+    syntax: .hocon, includes: .hocon
   ) { (settings) throws(ScenarioError) in
     let prefix: String = "datastax-java-driver."
     let both: ProductValue = settings.read(

@@ -8,7 +8,7 @@ extension RealProduct {
   /// Dynamic settings such as `ttl` are read both at the top level and below `bootstrap.dcs`.
   static let patroni: RealProduct = RealProduct(
     name: "patroni", title: "Patroni 4.1", protocols: ["replication", "derived-data"],
-    syntax: .yaml, needs: "postgresql"
+    syntax: .yaml, includes: .patroni, needs: "postgresql"
   ) { (settings) throws(ScenarioError) in
     let lease: Nanoseconds = try settings.patroniLease()
     let isSynchronous: Bool = try settings.patroniSynchronousMode()

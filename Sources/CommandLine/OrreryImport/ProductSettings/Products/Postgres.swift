@@ -7,7 +7,7 @@ extension RealProduct {
   /// All simulated servers get the same values, since each of them may become the primary.
   static let postgresql: RealProduct = RealProduct(
     name: "postgresql", title: "PostgreSQL 18", protocols: ["replication", "derived-data"],
-    syntax: .conf
+    syntax: .conf, includes: .postgres
   ) { (settings) throws(ScenarioError) in
     let lease: Nanoseconds? = settings.databaseOption("lease").flatMap {
       try? DurationText.parseVirtual($0)
@@ -15,9 +15,10 @@ extension RealProduct {
     let isManaged: Bool = settings.databaseOption("election") == "quorum"
     try settings.postgresParameters(
       PostgresContext(isInPatroni: false, lease: lease, managesStandbys: isManaged))
-    for name in ["include", "include_if_exists", "include_dir"] {
-      guard let directive = settings.read(name) else { continue }
-      settings.remark(on: directive, saying: "is not followed: add what it names to files")
+    for name in IncludeStyle.postgresDirectives {
+      guard let directive = settings.peek(name) else { continue }
+      throw directive.failure(
+        "is followed only in a file of PostgreSQL", hint: "add what it names to files")
     }
   }
 }

@@ -7,7 +7,7 @@ extension RealProduct {
   /// The queue's settings may also have the form in which RabbitMQ's HTTP API writes them.
   static let rabbitMQ: RealProduct = RealProduct(
     name: "rabbitmq", title: "RabbitMQ 4.1: nodes, and a queue's arguments and policy",
-    protocols: ["queue-broker"], syntax: .conf
+    protocols: ["queue-broker"], syntax: .conf, includes: .rabbitMQ
   ) { (settings) throws(ScenarioError) in
     let queue: RabbitQueue = try settings.rabbitQueue()
     try settings.rabbitFailureDetection(of: queue)
