@@ -187,8 +187,9 @@ let base: String = "OrreryBase"
 /// A module may depend only on modules above it in this list. Every Swift module may import `base`.
 let libraries: [(name: String, dependencies: [Target.Dependency])] = [
   ("OrreryBase", []),
+  ("OrreryPlatform", []),
   ("Determinism", []),
-  ("Histories", ["Determinism"]),
+  ("Histories", ["OrreryPlatform", "Determinism"]),
   ("ProtocolKit", ["Histories", "Determinism"]),
   ("Checking", ["Histories", "Determinism"]),
   ("PropertyCheckers", ["Checking", "Histories", "Determinism"]),
@@ -196,12 +197,11 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
   ("Simulation", ["ProtocolKit", "Histories", "Determinism"]),
   ("Workloads", ["ProtocolKit", "Histories", "Checking", "Determinism"]),
   ("Exploration", ["Simulation", "Checking", "Histories", "ProtocolKit", "Determinism"]),
-  ("Text", ["Determinism"]),
+  ("Text", ["OrreryPlatform", "Determinism"]),
   ("Scenarios", ["Text", "Simulation", "ProtocolKit", "Determinism"]),
   ("Traces", ["Simulation", "Determinism"]),
-  ("OrreryPlatform", []),
   ("Terminal", ["OrreryPlatform"]),
-  ("OrreryCapture", []),
+  ("OrreryCapture", ["OrreryPlatform"]),
   ("OrreryLinux", ["CSupervisor", "OrreryPlatform"]),
   ("OrreryTCP", ["OrreryLinux", "OrreryCapture", "OrreryPlatform", "Determinism"]),
   ("OrreryDisk", ["OrreryLinux", "OrreryCapture", "OrreryPlatform", "Determinism"]),
@@ -232,14 +232,14 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     "OrreryDrivers",
     [
       "SystemKit", "Exploration", "Scenarios", "Text", "PropertyCheckers", "Checking",
-      "Simulation", "ProtocolKit", "Histories", "Determinism",
+      "Simulation", "ProtocolKit", "Histories", "Determinism", "OrreryPlatform",
     ]
   ),
   ("OrreryRunners", ["OrreryCapture", "Text", "ProtocolKit", "Determinism"]),
   (
     "OrreryServers",
     [
-      "OrreryRunners",
+      "OrreryRunners", "OrreryPlatform",
       "OrreryDrivers", "OrreryCapture", "Supervisor", "OrreryImages", "OrreryTCP", "OrreryLinux",
       "SystemKit", "Exploration", "Scenarios", "Text",
       "PropertyCheckers", "Checking", "Simulation", "ProtocolKit", "Histories", "Determinism",
@@ -456,7 +456,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
   (
     "OrreryDiskTests", ["Determinism", "OrreryDisk", "OrreryLinux", "OrreryPlatform", "Supervisor"]
   ),
-  ("SupervisorTests", ["OrreryPlatform", "Supervisor"]),
+  ("SupervisorTests", ["OrreryImages", "OrreryPlatform", "Supervisor"]),
   ("OrreryDriversTests", ["Checking", "Determinism", "Exploration", "Histories", "OrreryDrivers"]),
   ("OrreryRunnersTests", ["OrreryCapture", "OrreryRunners", "ProtocolKit"]),
   (

@@ -82,4 +82,24 @@ struct HandEditedFileTests {
     ]
     #expect(try HistoryReader.readFile(Array(text.joined().utf8)).faultWindows == [2..<4, 6..<8])
   }
+
+  @Test func `a history in UTF-16 is read, and refused for that reason without its mark`() throws {
+    let text = "{:process 0 :type :invoke :f :write :value \"é\"}\r\n"
+    let wide: [UInt8] = text.utf16.flatMap { [UInt8($0), 0] }
+    #expect(
+      try HistoryReader.read([0xff, 0xfe] + wide).operations == HistoryReader.read(text).operations)
+    let error = #expect(throws: HistoryError.self) { try HistoryReader.read(wide) }
+    #expect(error?.message == "the file is binary, or UTF-16 without a byte order mark")
+  }
+
+  @Test func `a day that the calendar lacks is not the same instant as a day of the next month`()
+    throws
+  {
+    let value = { (day: String) in
+      try HistoryReader.read("{:process 0 :type :invoke :f :write :value #inst \"\(day)\"}")
+        .operations[0].invocation
+    }
+    #expect(try value("2026-02-30") != value("2026-03-02"))
+    #expect(try value("2026-03-02T00:00Z") == value("2026-03-02"))
+  }
 }

@@ -22,6 +22,14 @@ import Testing
     #expect(secrets.masking("open%20s...n+sesame") == "********...********")
   }
 
+  @Test(arguments: [
+    ("b3BlbiBzZXNhbWUh", "**************Uh"), ("YW9wZW4gc2VzYW1lIQ==", "YW**************IQ=="),
+    ("YWJvcGVuIHNlc2FtZSE=", "YWJ**************SE="),
+  ])
+  func `one in Base64 is masked at every alignment`(text: String, masked: String) {
+    #expect(Secrets(["open sesame"]).masking(text) == masked)
+  }
+
   @Test func `a short word is masked only where it stands alone`() {
     #expect(
       Secrets(["test"]).masking("pytest test_a u:test@db -ptest u%3Atest")

@@ -288,7 +288,15 @@ def test_an_error_names_the_verb(project):
     assert "orrery test: these services depend" in project.orrery("test --with compose.yaml -- /bin/true", 65)
 
 
-@pytest.mark.parametrize("mark, encoding", [("\ufeff", "utf-16-le"), ("", "utf-16-be"), ("\ufeff", "utf-32-le")])
+@pytest.mark.parametrize("encoding, cause", [("latin-1", "not UTF-8"), ("utf-16-be", "without a byte order mark")])
+def test_variables_that_cannot_be_decoded_are_refused(lab, encoding, cause):
+    lab.write(".env", "A=été\n".encode(encoding))
+    lab.write("compose.yaml", "services: {db: {image: app}}")
+    said = " ".join(lab.orrery("new cluster compose.yaml", 65).split())
+    assert cause in said and "save it as UTF-8" in said
+
+
+@pytest.mark.parametrize("mark, encoding", [("\ufeff", "utf-16-le"), ("\ufeff", "utf-16-be"), ("\ufeff", "utf-32-le")])
 def test_variables_in_other_encodings_and_escapes_in_quotes(lab, mark, encoding):
     lab.image()
     lab.write(".env", f"{mark}A=été\r\nB=2\r\n".encode(encoding))

@@ -33,18 +33,18 @@ struct TidyTests {
 
   @Test func `the lower layers see what the architecture lets them see`() {
     let architecture: [String: Set<String>] = [
-      "OrreryBase": [], "Determinism": [], "Histories": ["Determinism"],
+      "OrreryBase": [], "Determinism": [], "Histories": ["OrreryPlatform", "Determinism"],
       "ProtocolKit": ["Histories", "Determinism"],
       "Checking": ["Histories", "Determinism"],
       "PropertyCheckers": ["Checking", "Histories", "Determinism"],
       "CheckerAudit": ["PropertyCheckers", "Checking", "Histories", "Determinism"],
       "Simulation": ["ProtocolKit", "Histories", "Determinism"],
       "Workloads": ["ProtocolKit", "Histories", "Checking", "Determinism"],
-      "Text": ["Determinism"],
+      "Text": ["OrreryPlatform", "Determinism"],
       "Scenarios": ["Text", "Simulation", "ProtocolKit", "Determinism"],
       "Traces": ["Simulation", "Determinism"], "OrreryPlatform": [],
       "Terminal": ["OrreryPlatform"],
-      "OrreryCapture": [],
+      "OrreryCapture": ["OrreryPlatform"],
       "OrreryLinux": ["CSupervisor", "OrreryPlatform"],
       "OrreryTCP": ["OrreryLinux", "OrreryCapture", "OrreryPlatform", "Determinism"],
       "OrreryDisk": ["OrreryLinux", "OrreryCapture", "OrreryPlatform", "Determinism"],
@@ -116,6 +116,18 @@ struct TidyTests {
     for file in Repository.sources where file.isOfFamily || Self.core.contains(file.module) {
       let complaints = Laws.bannedWords(in: file.code).filter { $0 != permitted[file.path] }
       expectNone(complaints, file)
+    }
+  }
+
+  /// The whole module would bring the clock and the environment of the C library.
+  @Test func `cores import only pure parts of the platform`() {
+    let pure = [
+      "struct OrreryPlatform.CalendarDay", "struct OrreryPlatform.Data",
+      "enum OrreryPlatform.FileText",
+    ]
+    for file in Repository.sources where Self.core.contains(file.module) || file.module == "Text" {
+      let imports = file.code.lines.filter { $0.contains("OrreryPlatform") }.map(String.init)
+      expectNone(imports.filter { !pure.contains(where: $0.hasSuffix) }, file)
     }
   }
 

@@ -1,24 +1,19 @@
 extension [UInt8] {
+  /// How many bytes are validated at a time; the library copies them, and so few stay in the processor's cache.
+  static let validatedPart: Int = 32 << 10
+
   /// The offset of the first byte that belongs to no valid UTF-8 sequence; nil if there is none.
   package var firstInvalidUTF8Offset: Int? {
-    guard #available(macOS 26, *) else { return firstInvalidUTF8OffsetByDecoding }
-    do throws(UTF8.ValidationError) {
-      _ = try UTF8Span(validating: span)
-      return nil
-    } catch {
-      return error.byteOffsets.lowerBound
+    var start: Int = 0
+    while start < count {
+      let later: ArraySlice<UInt8> = dropFirst(start + Self.validatedPart)
+      let end: Int = later.firstIndex { !UTF8.isContinuation($0) } ?? count
+      guard String(validating: self[start..<end], as: UTF8.self) != nil else { break }
+      start = end
     }
-  }
-
-  /// The same without `UTF8Span`, and several times slower.
-  var firstInvalidUTF8OffsetByDecoding: Int? {
-    var (parser, bytes, offset) = (UTF8.ForwardParser(), makeIterator(), 0)
-    while true {
-      switch parser.parseScalar(from: &bytes) {
-      case .valid(let scalar): offset += scalar.count
-      case .emptyInput: return nil
-      case .error: return offset
-      }
-    }
+    var parser: UTF8.ForwardParser = UTF8.ForwardParser()
+    var rest: ArraySlice<UInt8>.Iterator = self[start...].makeIterator()
+    while case .valid(let scalar) = parser.parseScalar(from: &rest) { start += scalar.count }
+    return start < count ? start : nil
   }
 }

@@ -1,3 +1,5 @@
+import struct OrreryPlatform.Data
+
 /// Matches one secret, as it is or escaped for a URL, a string literal, XML, SQL or a shell.
 ///
 /// Encoders disagree on which characters they escape, so each character may have any of its spellings.
@@ -117,17 +119,10 @@ struct SecretPattern: Hashable, Sendable {
   /// Each has only the digits that do not depend on the bytes around the secret.
   static func base64Forms(of bytes: [UInt8]) -> [String] {
     guard bytes.count >= shortestEncoded else { return [] }
-    let digits: [UInt8] = Array(
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
-    let padded: [Int] = bytes.map { Int($0) } + [0]
-    return [0, 2, 4].map { (first: Int) -> String in
-      var text: [UInt8] = []
-      for bit in stride(from: first, through: 8 * bytes.count - 6, by: 6) {
-        let (index, offset): (Int, Int) = (bit / 8, bit % 8)
-        let pair: Int = padded[index] * 256 + padded[index + 1]
-        text.append(digits[(pair >> (10 - offset)) & 63])
-      }
-      return String(decoding: text, as: UTF8.self)
+    return (0..<3).map { (before: Int) -> String in
+      let digits: String = Data(Array(repeating: 0, count: before) + bytes).base64EncodedString()
+      // A digit has 6 bits, so those at the ends may share theirs with a neighbouring byte.
+      return String(digits.prefix(8 * (before + bytes.count) / 6).dropFirst((8 * before + 5) / 6))
     }
   }
 }

@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 
@@ -49,50 +50,37 @@ package struct ComposeVariables: Hashable, Sendable {
     name.hasSuffix(".env") || name.hasPrefix(".env.")
   }
 
-  /// Adds the variables of a `.env` file and returns them; returns nil if the file cannot be read.
+  /// Adds the variables of a `.env` file and returns them; returns nil if the file cannot be read, or is no text.
   package mutating func read(_ path: String) -> [(name: String, text: String)]? {
-    guard MachinePath.isFile(path), let data = FileManager.default.contents(atPath: path) else {
+    guard let bytes = Self.bytes(at: path), let text = try? FileText.decode(bytes) else {
       return nil
     }
-    return read(text: TextEncoding.text(of: Array(data)))
+    return read(text: text)
+  }
+
+  /// Why `read` does not take a file that is there, as the rest of a sentence about it; nil if it does.
+  package static func complaint(aboutFileAt path: String) -> String? {
+    do throws(FileText.Refusal) {
+      _ = try FileText.decode(bytes(at: path) ?? [])
+      return nil
+    } catch {
+      return error.cause
+    }
+  }
+
+  static func bytes(at path: String) -> [UInt8]? {
+    MachinePath.isFile(path) ? FileManager.default.contents(atPath: path).map(Array.init) : nil
   }
 
   /// Adds the variables in the text of a `.env` file and returns them.
   mutating func read(text: String) -> [(name: String, text: String)] {
-    var rest: Substring = text[...]
-    var pairs: [(name: String, text: String)] = []
-    while !rest.isEmpty {
-      rest = rest.drop(while: \.isWhitespace).trimmingPrefix("export ")
-      let name: String = String(rest.prefix { !"=:#".contains($0) && !$0.isWhitespace })
-      rest = rest.dropFirst(name.count).drop(while: " \t".contains)
-      let text: String? = rest.first.map("=:".contains) == true ? value(from: &rest) : values[name]
-      rest = rest.drop { !$0.isNewline }
-      guard let text, !name.isEmpty else { continue }
-      pairs.append((name, text))
-      if !inherited.contains(name) { values[name] = text }
+    VariablesFile.entries(in: text).compactMap { entry in
+      guard let value = entry.template.map({ expanding($0[...]) }) ?? values[entry.name] else {
+        return nil
+      }
+      if !inherited.contains(entry.name) { values[entry.name] = value }
+      return (entry.name, value)
     }
-    return pairs
-  }
-
-  private func value(from rest: inout Substring) -> String {
-    rest = rest.dropFirst().drop(while: " \t".contains)
-    guard let quote = rest.first, "'\"".contains(quote) else {
-      var line: Substring = rest.prefix { !$0.isNewline }
-      line = line[..<(line.firstRange(of: " #")?.lowerBound ?? line.endIndex)]
-      while line.last?.isWhitespace == true { line.removeLast() }
-      return expanding(line)
-    }
-    let escapes: [Character: String] =
-      quote == "'"
-      ? ["'": "'"] : ["n": "\n", "r": "\r", "t": "\t", "\\": "\\", "\"": "\"", "$": "$$"]
-    var text: String = ""
-    rest.removeFirst()
-    while let next = rest.popFirst(), next != quote {
-      let meaning: String? = next == "\\" ? rest.first.flatMap { escapes[$0] } : nil
-      if meaning != nil { rest.removeFirst() }
-      text += meaning ?? String(next)
-    }
-    return quote == "'" ? text : expanding(text[...])
   }
 
   /// Replaces the references in a text by their values; an unset variable is empty.

@@ -84,7 +84,7 @@ package enum CredentialFile {
 
   /// Returns the secrets in the first bytes of such a file, whose last path component is `name`.
   package func secrets(in bytes: [UInt8], named name: Substring) -> [String] {
-    let text: String = TextEncoding.text(of: bytes)
+    let text: String = SecretValues.text(of: bytes)
     guard !text.utf8.contains(0) else { return [] }
     let named: [NamedSecret] = NamedSecret.all(inSettings: text)
     var found: [String] = named.map(\.value)

@@ -17,7 +17,7 @@ package struct FileSecrets {
       return nil
     }
     var counts: [String: Int] = [:]
-    let text: String = TextEncoding.text(of: Array(data))
+    let text: String = SecretValues.text(of: Array(data))
     for secret in NamedSecret.all(inSettings: text) + Self.separatedFromNames(in: text)
     where isWanted(secret.value) && !values.contains(secret.value) {
       let name: String = SecretName.words(of: secret.name).joined(separator: "_")

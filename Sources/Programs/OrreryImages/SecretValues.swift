@@ -55,10 +55,24 @@ package enum SecretValues {
     let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
     return ([path] + names.map { "\(path)/\($0)" }).flatMap { (file: String) -> [String] in
       guard MachinePath.isFile(file), let data = FileManager.default.contents(atPath: file),
-        case let text = TextEncoding.text(of: Array(data.prefix(mostBytes))), !text.utf8.contains(0)
+        case let text = text(of: Array(data.prefix(mostBytes))), !text.utf8.contains(0)
       else { return [] }
       return of(text: text)
     }
+  }
+
+  /// The text of a file in which secrets are sought.
+  ///
+  /// It refuses nothing: the file may be cut off, or meant for a program that knows its encoding, and a refusal would
+  /// leave its secrets unmasked.
+  static func text(of bytes: [UInt8]) -> String {
+    if let text = try? FileText.decode(bytes) { return text }
+    let unmarked: [String.Encoding] = [
+      .utf32LittleEndian, .utf32BigEndian, .utf16LittleEndian, .utf16BigEndian,
+    ]
+    return unmarked.lazy.compactMap { String(bytes: bytes, encoding: $0) }
+      .first { $0.first?.isASCII == true }
+      ?? String(decoding: bytes.trimmingPrefix("\u{feff}".utf8), as: UTF8.self)
   }
 
   static func of(text: String) -> [String] {

@@ -74,7 +74,9 @@ package struct SecretVariable: Hashable, Sendable {
     // Loaders differ in what one file may refer to; here it is the variables of the files before it.
     var variables: ComposeVariables = ComposeVariables()
     return files.sorted().flatMap { file in
-      (variables.read("\(folder)/\(file)") ?? []).map { (file, $0.name, $0.text) }
+      let text: String = SecretValues.text(
+        of: ComposeVariables.bytes(at: "\(folder)/\(file)") ?? [])
+      return variables.read(text: text).map { (file, $0.name, $0.text) }
     }
   }
 

@@ -1,5 +1,7 @@
 import Determinism
 
+import enum OrreryPlatform.FileText
+
 /// Turns the content of a file into a history.
 public enum HistoryReader {
   /// Reads a history in a format, by default the one it seems to be in.
@@ -22,7 +24,7 @@ public enum HistoryReader {
   public static func readFile(
     _ bytes: [UInt8], format: HistoryFormat? = nil, options: HistoryReadingOptions = .init()
   ) throws(HistoryError) -> HistoryFile {
-    let bytes = withLineFeeds(Gzip.isCompressed(bytes) ? try Gzip.unpacked(bytes) : bytes)
+    let bytes = withLineFeeds(inUTF8(Gzip.isCompressed(bytes) ? try Gzip.unpacked(bytes) : bytes))
     var file = try completions(of: bytes, format: format, options: options)
     if !options.packsSessions || !options.renames.isEmpty { file.unpackSessions() }
     if options.keys == .evident, file.history.namesKeysInReads {
@@ -59,6 +61,14 @@ public enum HistoryReader {
     var split = try completions(of: bytes, format: file.format, options: options)
     split.notices.append("all values are [key transaction]: each key is taken for a separate store")
     return split
+  }
+
+  /// A text in UTF-16 or UTF-32 as UTF-8, which the readers take; other bytes stay for `requireText` to judge.
+  private static func inUTF8(_ bytes: [UInt8]) -> [UInt8] {
+    guard FileText.isWide(bytes), !DbcopBinaryReader.recognizes(bytes),
+      let text = try? FileText.decode(bytes)
+    else { return bytes }
+    return Array(text.utf8)
   }
 
   /// A text whose lines end in carriage returns alone, with line feeds: else a comment hides the rest.
@@ -155,6 +165,12 @@ public enum HistoryReader {
 
   /// Refuses what is no text at all, such as a compressed file.
   private static func requireText(_ bytes: [UInt8]) throws(HistoryError) {
+    do throws(FileText.Refusal) {
+      if FileText.isWide(bytes) { _ = try FileText.decode(bytes) }
+    } catch {
+      throw HistoryError(
+        line: 1, column: 1, message: "the file \(error.cause)", fix: FileText.Refusal.cure)
+    }
     guard let offset = bytes.firstInvalidUTF8Offset else { return }
     throw SourceText(bytes).error(
       at: offset, message: "this is not text in UTF-8",

@@ -70,7 +70,9 @@ enum OutputKind: String {
   }
 
   private func isOfKind(_ head: [UInt8]) -> Bool {
-    let text: Substring = TextEncoding.text(of: head).drop(while: \.isWhitespace)
+    // A capture is no text, and the head may end within a character.
+    let whole: String = (try? FileText.decode(head)) ?? String(decoding: head, as: UTF8.self)
+    let text: Substring = whole.drop(while: \.isWhitespace)
     guard !text.isEmpty else { return true }
     let has = { (part: String) -> Bool in text.utf8.contains(part.utf8) }
     return switch self {

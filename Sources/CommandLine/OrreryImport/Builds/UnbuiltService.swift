@@ -33,12 +33,18 @@ struct UnbuiltService {
   private let service: ComposeService
   private let context: String
   private let dockerfile: Dockerfile?
+  private let dockerfileRefusal: FileText.Refusal?
   private let copies: [Dockerfile.Copy]
   private let workdir: String
 
   /// `service` has been converted, and `builder` is the service whose `build` makes its image.
   init(_ service: ComposeService, builtBy builder: ComposeService, among all: [ComposeService]) {
-    (self.service, context, dockerfile) = (service, builder.buildContext, builder.dockerfile)
+    (self.service, context) = (service, builder.buildContext)
+    do throws(FileText.Refusal) {
+      (dockerfile, dockerfileRefusal) = (try builder.dockerfile(), nil)
+    } catch {
+      (dockerfile, dockerfileRefusal) = (nil, error)
+    }
     let mounts: [Dockerfile.Copy] = service.mounts(among: all).filter(\.isCopied).map {
       ($0.store, $0.target)
     }
@@ -97,6 +103,9 @@ struct UnbuiltService {
     after roles: [String],
     compilingBy compile: (GoProgram) throws(Obstacle) -> String
   ) throws(Obstacle) -> JSON5Value {
+    if let cause = dockerfileRefusal?.cause {
+      throw Obstacle(words: "its Dockerfile \(cause) (\(FileText.Refusal.cure))")
+    }
     let (words, build): ([String], GoProgram?) = start
     guard let first = words.first else {
       throw Obstacle(
@@ -202,19 +211,18 @@ extension ComposeService {
   }
 
   /// The stage of the Dockerfile that the service builds; nil if it builds none, or the file is missing.
-  var dockerfile: Dockerfile? {
+  func dockerfile() throws(FileText.Refusal) -> Dockerfile? {
     guard let build = resolved[["build"]] else { return nil }
     let name: String = build[["dockerfile"]]?.scalar ?? "Dockerfile"
     let data: Data? = FileManager.default.contents(
       atPath: name.hasPrefix("/") ? name : "\(buildContext)/\(name)")
     // The scenario must hold no value of the user's variables. So a text that refers to any is not read, and such
     // arguments keep their defaults.
-    guard !hasInterpolatedDockerfile,
-      let text = build[["dockerfile_inline"]]?.scalar
-        ?? data.map({ TextEncoding.text(of: Array($0)) })
-    else {
+    let inline: String? = build[["dockerfile_inline"]]?.scalar
+    guard !hasInterpolatedDockerfile, let bytes = inline.map({ Data($0.utf8) }) ?? data else {
       return nil
     }
+    let text: String = try FileText.decode(Array(bytes))
     let arguments: [(name: String, text: String)] = (written[["build", "args"]]?.children ?? [])
       .compactMap { step, value in
         guard let text = value.scalar, !text.contains("$") else { return nil }

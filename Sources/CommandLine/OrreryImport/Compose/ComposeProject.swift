@@ -76,6 +76,7 @@ struct ComposeProject {
     let included: [String] = files.flatMap {
       Self.includedVariableFiles(of: $0, in: folder, for: caller)
     }
+    try Self.requireText(inFilesAt: own + included, for: caller)
     let documents: Documents
     if let compose = Self.installedCompose {
       let command: [String] =
@@ -123,6 +124,7 @@ struct ComposeProject {
         && UserPath.isFile("\(folder)/\($0)")
     }
     variableFiles = chosen.isEmpty ? beside.sorted() : chosen.map(relative)
+    try Self.requireText(inFilesAt: variableFiles.map(absolute), for: caller)
     known = variableFiles.flatMap { variables.read(absolute($0)) ?? [] }
     if !chosen.isEmpty { known.removeAll { variables[$0.name] != $0.text } }
     if let twice = known.first(where: { variables[$0.name] != $0.text }) {
@@ -132,6 +134,16 @@ struct ComposeProject {
           + "  name the Compose file itself, which says where each belongs\n")
     }
     known.sort { $0.text.count > $1.text.count }
+  }
+
+  /// Refuses a `.env` file that cannot be decoded, whose variables would otherwise count as unset.
+  private static func requireText(inFilesAt paths: [String], for caller: ImportCaller)
+    throws(CommandFailure)
+  {
+    for path in paths {
+      guard let cause = ComposeVariables.complaint(aboutFileAt: path) else { continue }
+      throw caller.failure("\(path) \(cause)", FileText.Refusal.cure)
+    }
   }
 
   /// Returns the `compose.override.yaml` beside a Compose file with a default name, if there is one.

@@ -1,4 +1,5 @@
 import OrreryImages
+import OrreryPlatform
 import Supervisor
 import Terminal
 import Text
@@ -226,6 +227,10 @@ struct ComposeService {
     for (_, entry) in written[["env_file"]]?.children ?? [] {
       let path: String = variables.expanding(((entry[["path"]] ?? entry).scalar ?? "")[...])
       if entry[["format"]] != nil { omissions.append("the format of an env_file") }
+      if let cause = ComposeVariables.complaint(aboutFileAt: project.absolute(path)) {
+        omissions.append(
+          "the env_file \(project.relative(path)), which \(cause) (\(FileText.Refusal.cure))")
+      }
       if UserPath.isFile(project.absolute(path)) {
         files.append(project.relative(path))
       } else {

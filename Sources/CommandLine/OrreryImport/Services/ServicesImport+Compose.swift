@@ -211,7 +211,7 @@ extension ServicesImport {
     caller.note(
       service.platformError.map { "\(service.image): \($0); using the installed \(title)" }
         ?? "no image \(service.image) here; using the installed \(title)")
-    if service.dockerfile != nil {
+    if service.resolved[["build"]] != nil {
       caller.note("not carried over of \(service.name): its Dockerfile")
     }
   }
@@ -256,7 +256,7 @@ extension ComposeService {
 
   /// The image on which its Dockerfile builds; nil if it has none, or one that sets a command.
   var plainBase: String? {
-    dockerfile.flatMap { $0.command.isEmpty && $0.entrypoint.isEmpty ? $0.base : nil }
+    (try? dockerfile()).flatMap { $0.command.isEmpty && $0.entrypoint.isEmpty ? $0.base : nil }
   }
 
   /// The volumes that it shares with other services, which only containers do.

@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// The format of a configuration file such as `postgresql.conf`, with the parser that turns the file into a list of
@@ -68,7 +69,7 @@ enum FileSyntax: Sendable {
     case .yaml: return try YAMLParser.documents(in: file).map { $0.values() }
     case .hocon: return [Self.hocon(in: lines)]
     case .ini: return [Self.ini(in: lines)]
-    case .variables: return [Self.variables(in: lines)]
+    case .variables: return [Self.variables(in: lines, of: file)]
     }
   }
 
@@ -133,28 +134,18 @@ enum FileSyntax: Sendable {
     }
   }
 
-  /// Parses a `.env` file, in which a quoted value may span several lines.
-  private static func variables(in lines: [SettingsLine]) -> [ProductValue] {
-    var values: [ProductValue] = []
+  /// Parses a `.env` file, and gives each value the lines that it spans.
+  private static func variables(in lines: [SettingsLine], of file: SourceText) -> [ProductValue] {
     var rest: ArraySlice<SettingsLine> = lines[...]
-    while let line = rest.popFirst() {
-      guard let first = line.content.first, first != "#" else { continue }
-      let (name, written) = line.content.dropFirst(line.content.hasPrefix("export ") ? 7 : 0)
-        .pair(separators: "=:")
-      var (text, own): (String, [SettingsLine]) = (String(written), [line])
-      if let quote = written.first, "'\"".contains(quote), written.scalar == nil,
-        let end = rest.firstIndex(where: { $0.text.contains(quote) })
-      {
-        own += rest[...end]
-        text = ([written] + rest[...end].map(\.text)).joined(separator: "\n")
-        rest = rest[(end + 1)...]
-      }
-      let meaning: Substring = unquoted(text[...]) ?? text[...].beforeComment()
-      var value: ProductValue = line.value(written, named: String(name), meaning: String(meaning))
-      value.lines = own
-      values.append(value)
+    return VariablesFile.entries(in: file.text).compactMap { entry in
+      let written: Substring = entry.written
+      rest = rest.drop { $0.text.endIndex < written.startIndex }
+      guard let text = entry.text, let line = rest.first else { return nil }
+      let start: Substring = written[..<min(written.endIndex, line.text.endIndex)]
+      var value: ProductValue = line.value(start, named: entry.name, meaning: text)
+      value.lines = Array(rest.prefix { $0.text.startIndex <= written.endIndex })
+      return value
     }
-    return values
   }
 
   private static func unquoted(_ text: Substring) -> Substring? {

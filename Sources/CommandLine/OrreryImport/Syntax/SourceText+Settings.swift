@@ -1,4 +1,4 @@
-import OrreryLinux
+import OrreryPlatform
 package import Text
 
 extension SourceText {
@@ -6,7 +6,7 @@ extension SourceText {
   ///
   /// Java's properties are in Latin-1, but only their comments and secrets tend to go beyond ASCII.
   package init(settings bytes: [UInt8], file: String) {
-    self.init(TextEncoding.text(of: bytes), file: file)
+    self.init((try? FileText.decode(bytes)) ?? String(decoding: bytes, as: UTF8.self), file: file)
   }
 
   /// Returns a copy of the file in which the lines with the given numbers are empty, so that all other lines keep their

@@ -1,5 +1,7 @@
 import Determinism
 
+import enum OrreryPlatform.FileText
+
 /// The text of one file together with the name by which messages call it.
 public struct SourceText: Hashable, Sendable {
   /// The name of the file as the user gave it.
@@ -15,17 +17,19 @@ public struct SourceText: Hashable, Sendable {
     self.file = file
   }
 
-  /// Decodes the bytes of a file; anything but UTF-8 is an error at the first bad byte.
+  /// Decodes a file in UTF-8, or in UTF-16 or UTF-32 with a byte order mark; anything else is an error.
   public init(bytes: [UInt8], file: String) throws(ScenarioError) {
-    guard let firstBadByte = bytes.firstInvalidUTF8Offset else {
-      self.init(String(decoding: bytes, as: UTF8.self), file: file)
-      return
+    do throws(FileText.Refusal) {
+      self.init(try FileText.decode(bytes), file: file)
+    } catch {
+      let firstBadByte: Int? = error == .notUTF8 ? bytes.firstInvalidUTF8Offset : nil
+      let readable: SourceText = SourceText(
+        String(decoding: bytes.prefix(firstBadByte ?? 0), as: UTF8.self), file: file)
+      throw ScenarioError(
+        in: readable, at: SourceSpan(start: readable.end, width: 1),
+        "the file \(error.cause)\(firstBadByte == nil ? "" : " from here on")",
+        hint: FileText.Refusal.cure)
     }
-    let readable = SourceText(
-      String(decoding: bytes[..<firstBadByte], as: UTF8.self), file: file)
-    throw ScenarioError(
-      in: readable, at: SourceSpan(start: readable.end, width: 1),
-      "the file is not UTF-8 text from here on")
   }
 
   /// The position just after the last character.

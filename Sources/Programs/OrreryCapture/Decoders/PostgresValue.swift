@@ -1,3 +1,5 @@
+import struct OrreryPlatform.CalendarDay
+
 /// Turns values in the binary formats of PostgreSQL's usual types into text.
 enum PostgresValue {
   /// How many parameters, columns or array elements are shown; more would seldom fit into a message's text.
@@ -44,6 +46,10 @@ enum PostgresValue {
     2_951,  // uuid[]
     3_807,  // jsonb[]
   ]
+  /// The days from 1970-01-01 to 2000-01-01, from which PostgreSQL counts.
+  private static let firstDay: Int = 10_957
+  /// The days of the years 1 to 9999.
+  private static let shownDays: ClosedRange<Int> = -730_119...2_921_939
   private static let microsecondsOfDay: Int = 86_400_000_000
 
   /// The texts of some values, given their types and format codes.
@@ -101,21 +107,9 @@ enum PostgresValue {
   }
 
   /// Formats a count of days since 2000-01-01 as a date.
-  ///
-  /// The arithmetic lets years begin in March, so that a leap day comes last.
   private static func date(_ days: Int) -> String {
-    let sinceYearZero: Int = days + 730_425
-    guard (0..<3_650_000).contains(sinceYearZero) else {
-      return days < 0 ? "-infinity" : "infinity"
-    }
-    let (era, ofEra): (Int, Int) = sinceYearZero.quotientAndRemainder(dividingBy: 146_097)
-    let leaps: Int = ofEra / 1_460 - ofEra / 36_524 + ofEra / 146_096
-    let year: Int = (ofEra - leaps) / 365
-    let ofYear: Int = ofEra - 365 * year - year / 4 + year / 100
-    let month: Int = (5 * ofYear + 2) / 153
-    let day: Int = ofYear - (153 * month + 2) / 5 + 1
-    let parts: [Int] = [400 * era + year + month / 10, (month + 2) % 12 + 1, day]
-    return parts.map { String($0, width: 2) }.joined(separator: "-")
+    guard shownDays.contains(days) else { return days < 0 ? "-infinity" : "infinity" }
+    return CalendarDay(daysSince1970: firstDay + days).description
   }
 
   /// Formats a `numeric`, whose digits are in base 10,000, and whose weight is the exponent of the first digit.

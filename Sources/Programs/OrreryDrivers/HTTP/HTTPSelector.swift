@@ -1,6 +1,8 @@
 import Histories
 import Text
 
+import struct OrreryPlatform.Data
+
 /// Where a value lies in the body of a response, such as `$.kvs[0].value|base64`.
 struct HTTPSelector: Sendable {
   enum Selection {
@@ -98,6 +100,12 @@ struct HTTPSelector: Sendable {
     }
   }
 
+  /// Nil if the text is no Base64; some servers leave out the padding that `Data` requires.
+  private static func decoding(base64 text: String) -> String? {
+    let padded: String = text + String(repeating: "=", count: -text.utf8.count & 3)
+    return Data(base64Encoded: padded).map { String(decoding: $0, as: UTF8.self) }
+  }
+
   /// Applies the filters to each text; one that spells an integer becomes that, since workloads write integers.
   private func converted(_ json: JSON) -> JSON? {
     if case .list(let elements) = json {
@@ -108,7 +116,8 @@ struct HTTPSelector: Sendable {
     for filter in filters {
       let next: String? =
         filter == .base64
-        ? Base64.decoding(text) : text.split { !("0"..."9").contains($0) }.last.map(String.init)
+        ? Self.decoding(base64: text)
+        : text.split { !("0"..."9").contains($0) }.last.map(String.init)
       guard let next else { return nil }
       text = next
     }

@@ -1,6 +1,8 @@
 import Histories
 import Text
 
+import struct OrreryPlatform.Data
+
 /// A part of a request with places such as `${key}`, each escaped for where it stands.
 struct HTTPTemplate: Sendable {
   enum Escape: Sendable {
@@ -143,7 +145,7 @@ struct HTTPTemplate: Sendable {
     -> String
   {
     var text: String = field.string ?? field.line
-    if filter == .base64 { text = Base64.encoding(text) }
+    if filter == .base64 { text = Data(text.utf8).base64EncodedString() }
     return switch escape {
     case .plain: text
     case .url: percentEncoded(text)

@@ -6,6 +6,8 @@ import Simulation
 import Supervisor
 import Text
 
+import enum OrreryPlatform.FileText
+
 /// What roles have in common with the services of Compose: aliases, published ports and `.env` files.
 extension ServerOptions {
   mutating func addNamesAndPorts() {
@@ -34,8 +36,11 @@ extension ServerOptions {
       var variables = ComposeVariables(
         inheriting: variableFiles == nil ? [] : program.interpolatedNames)
       let read = { [plan] (path: String) throws(ScenarioError) -> [String] in
-        guard let pairs = variables.read(path.hasPrefix("/") ? path : "\(plan.folder)/\(path)")
-        else {
+        let file: String = path.hasPrefix("/") ? path : "\(plan.folder)/\(path)"
+        guard let pairs = variables.read(file) else {
+          if let cause = ComposeVariables.complaint(aboutFileAt: file) {
+            throw place.failure("\(path) \(cause)", hint: FileText.Refusal.cure)
+          }
           throw place.failure(
             "cannot read the variables in \(path)", hint: "it is sought in \(plan.folder)")
         }

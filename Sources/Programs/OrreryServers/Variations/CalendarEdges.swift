@@ -1,6 +1,8 @@
 import Determinism
 import Supervisor
 
+import struct OrreryPlatform.CalendarDay
+
 /// The days and the times of day on which code that handles dates tends to go wrong.
 enum CalendarEdges {
   /// A day of the Gregorian calendar.
@@ -8,16 +10,13 @@ enum CalendarEdges {
     private static let weekdays: [String] = [
       "Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday",
     ]
-    /// The weekday of 1970-01-01, a Thursday.
-    private static let firstWeekday: Int = 4
 
     let start: CalendarTime
     let (month, number, weekday): (Int, Int, Int)
 
     init(_ start: CalendarTime) {
-      let parts: [Int] = start.day.split(separator: "-").compactMap { Int($0) }
-      (self.start, month, number) = (start, parts[1], parts[2])
-      weekday = (start.seconds / CalendarTime.secondsPerDay + Self.firstWeekday) % 7
+      let day: CalendarDay = CalendarDay(daysSince1970: start.seconds / CalendarDay.seconds)
+      (self.start, month, number, weekday) = (start, day.month, day.number, day.weekday)
     }
 
     var words: String { "\(Self.weekdays[weekday]) \(start.day)" }

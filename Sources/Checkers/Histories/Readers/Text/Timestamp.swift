@@ -1,3 +1,7 @@
+import OrreryBase
+
+import struct OrreryPlatform.CalendarDay
+
 /// An instant in the notation of RFC 3339, such as `2026-03-01T10:00:00.5+01:00`.
 ///
 /// Without an offset it is in UTC. As in EDN's `#inst`, parts may be left out from the right.
@@ -25,39 +29,23 @@ struct Timestamp: CustomStringConvertible {
     var fraction = ""
     if ".,".utf8.contains(where: { source.skip($0) }) { fraction = source.take { $0.isDigit } }
     guard let offset = Self.offset(from: &source), source.next == nil,
-      let rest = Int128((fraction + "000000000").prefix(9))
+      let days = CalendarDay(year: year, month: parts[0], number: parts[1])?.daysSince1970
     else { return nil }
-    let days = Self.days(year: year, month: parts[0]) + parts[1] - 1
+    var (rest, unit): (Int, Int) = (0, Int(Self.second))
+    for digit in fraction.utf8.prefix(9) {
+      unit /= 10
+      rest += Int(digit - UInt8(ascii: "0")) * unit
+    }
     let seconds = ((days * 24 + parts[2]) * 60 + parts[3] - offset) * 60 + parts[4]
-    nanoseconds = Int128(seconds) * Self.second + rest
+    nanoseconds = Int128(seconds) * Self.second + Int128(rest)
   }
 
   /// The instant in UTC, with as many decimals as it needs.
   var description: String {
-    let day = 86_400 * Self.second
-    let within = (nanoseconds % day + day) % day
-    let days = Int(clamping: (nanoseconds - within) / day)
-    // The estimate is a year too high at most.
-    var year = 1971 + days * 400 / 146_097
-    while Self.days(year: year, month: 1) > days { year -= 1 }
-    let month = (1...12).last { Self.days(year: year, month: $0) <= days } ?? 1
-    let seconds = Int(within / Self.second)
-    let padded = { (number: Int, width: Int) in
-      String(repeating: "0", count: max(0, width - String(number).count)) + String(number)
-    }
-    var fraction = padded(Int(within % Self.second), 9)
+    let within: Int128 = (nanoseconds % Self.second + Self.second) % Self.second
+    var fraction: String = String(within, width: 9)
     while fraction.count > 3, fraction.last == "0" { fraction.removeLast() }
-    let date = [month, days - Self.days(year: year, month: month) + 1].map { padded($0, 2) }
-    let time = [seconds / 3_600, seconds / 60 % 60, seconds % 60].map { padded($0, 2) }
-    return "\(padded(year, 4))-\(date[0])-\(date[1])T\(time.joined(separator: ":")).\(fraction)Z"
-  }
-
-  /// The days from 1970 to the first of a month.
-  private static func days(year: Int, month: Int) -> Int {
-    // Years that begin in March end with their leap day.
-    let years = month > 2 ? year : year - 1
-    let months = (month + 9) % 12
-    return years * 365 + years / 4 - years / 100 + years / 400 + (153 * months + 2) / 5 - 719_468
+    return "\(CalendarDay.text(ofInstant: Int((nanoseconds - within) / Self.second))).\(fraction)Z"
   }
 
   /// The minutes by which the local time is ahead of UTC.
