@@ -180,7 +180,7 @@ struct BrokerDecoderTests: WirePlayer {
   }
 
   @Test(arguments: [zooKeeper, mqtt, mqtt5, amqp])
-  func `faults do not follow these calls, so no run depends on the decoders`(turns: [Turn]) {
+  func `faults do not pair these requests with their replies`(turns: [Turn]) {
     if case .other = CallTracker.opening(turns[0].request) { return }
     Issue.record("the protocol is tracked")
   }

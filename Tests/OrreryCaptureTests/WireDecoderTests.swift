@@ -122,6 +122,49 @@ struct WireDecoderTests: WirePlayer {
     #expect(play(Self.dialogues[number]).filter(\.isError).map(\.text) == errors)
   }
 
+  @Test(arguments: [
+    (1, "HTTP 500 failure"), (2, "SQLSTATE 40001 failure"), (3, "MySQL error 1213 failure"),
+    (4, "-WRONGTYPE failure|-SYNTAX failure"),
+    (7, "gRPC NOT_FOUND verdict|RST_STREAM failure|HTTP 503 failure"),
+    (8, "PRODUCER_FENCED failure"), (9, "NoNode verdict|BadVersion verdict"),
+    (10, "MQTT 0x80 failure"), (11, "MQTT 0x87 failure|MQTT 0x8e failure"),
+    (12, "basic.nack failure|AMQP 404 verdict"),
+  ])
+  func `an error has a name and a kind`(number: Int, errors: String) {
+    let found = play(Self.dialogues[number]).compactMap(\.error).map { "\($0.name) \($0.kind)" }
+    #expect(found.joined(separator: "|") == errors)
+  }
+
+  /// The operations of each dialogue with their effects, without those of upkeep.
+  @Test(arguments: [
+    (0, "SADD overwrites|GET reads|GET reads|HGETALL reads|PSYNC unknown"),
+    (1, "HEAD reads|POST accumulates|GET reads|GET reads"),
+    (2, "SELECT reads|COMMIT commits"), (3, "DELETE writesOnce|SELECT reads|COMMIT commits"),
+    (
+      7,
+      String(repeating: "/shop.Orders/Place unknown|", count: 2)
+        + "/shop.Orders/Cancel unknown|/shop.Orders/Place unknown|GET reads"
+    ),
+    (8, "Metadata reads|Produce writesOnce|Produce writesOnce|Fetch reads|EndTxn commits"),
+    (
+      9,
+      "create accumulates|getChildren reads|getData reads|exists reads|delete writesOnce|"
+        + "multi overwrites|closeSession overwrites"
+    ),
+    (10, "SUBSCRIBE subscribes|PUBLISH writesOnce|PUBACK overwrites|PUBREL commits"),
+    (11, "PUBLISH accumulates|PUBLISH accumulates"),
+    (
+      12,
+      String(repeating: "basic.publish accumulates|", count: 4)
+        + "basic.get reads|basic.publish accumulates|queue.declare reads|basic.publish accumulates"
+    ),
+  ])
+  func `each request has an effect`(number: Int, effects: String) {
+    let found = play(Self.dialogues[number]).filter { $0.isRequest && $0.meaning.effect != .upkeep }
+      .map { "\($0.operation ?? "?") \($0.meaning.effect)" }
+    #expect(found.joined(separator: "|") == effects)
+  }
+
   @Test func `a body that is cut short says so`() {
     let reply = Self.bytes("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nabc")
     let messages = play([(Self.bytes("GET /c HTTP/1.1\r\n\r\n"), reply, "")])

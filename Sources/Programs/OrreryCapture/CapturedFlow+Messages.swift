@@ -6,7 +6,7 @@ extension CapturedFlow {
       return datagrams.map { plain, sent, received in
         let bytes: [UInt8] = capture?.secrets.masking(plain) ?? plain
         return CapturedMessage(
-          Decoded(opaque: bytes[...]), bytes: bytes[...], of: self, isRequest: true,
+          UnknownProtocol.message(bytes[...]), bytes: bytes[...], of: self, isRequest: true,
           times: (sent, received))
       }
     }
@@ -128,7 +128,7 @@ private struct Splitter {
       precondition(end > start, "a message has at least one byte")
       parts.append((start..<end, sent, decoded))
     } else if end > start {
-      parts.append((start..<end, sent, Decoded(opaque: bytes[start..<end])))
+      parts.append((start..<end, sent, UnknownProtocol.message(bytes[start..<end])))
       failures += 1
     }
     writes = writes.drop { $0.end <= end }

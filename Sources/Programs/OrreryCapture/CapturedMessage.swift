@@ -30,8 +30,10 @@ package final class CapturedMessage {
   /// Whether the message is a read that also sets a watch on its key, as ZooKeeper's reads can.
   package let setsWatch: Bool
   package let role: Role
-  /// Whether the message is a reply that its protocol defines as an error.
-  package let isError: Bool
+  /// What the message does; that of a message from the server is unknown.
+  package let meaning: RequestMeaning
+  /// Nil unless the message comes from the server, and its protocol defines it as an error.
+  package let error: ReplyError?
   package let bytes: ArraySlice<UInt8>
   /// The number of the flow that carried the message.
   package let flow: Int
@@ -56,12 +58,15 @@ package final class CapturedMessage {
   package internal(set) var reply: CapturedMessage?
   package internal(set) weak var request: CapturedMessage?
 
+  package var isError: Bool { error != nil }
+
   init(
     _ decoded: Decoded, bytes: ArraySlice<UInt8>, of flow: CapturedFlow, isRequest: Bool,
     times: (sent: Moment, received: Moment?)
   ) {
     (text, role, self.bytes, self.isRequest) = (decoded.text, decoded.role, bytes, isRequest)
-    (isError, call) = (decoded.isError && !isRequest, decoded.call)
+    meaning = isRequest ? decoded.meaning : .unknown
+    (error, call) = (isRequest ? nil : decoded.error, decoded.call)
     (operation, key, setsWatch) = (decoded.operation, decoded.key, decoded.setsWatch)
     (otherCalls, hasUnreadContent) = (decoded.otherCalls, decoded.hasUnreadContent)
     let ends: CapturedFlow.Key = flow.key

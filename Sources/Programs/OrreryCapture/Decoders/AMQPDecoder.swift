@@ -8,8 +8,6 @@ struct AMQPDecoder: WireDecoder {
   private static let header: Int = 2
   private static let body: Int = 3
   private static let heartbeat: Int = 8
-  /// The lowest reply code that is an error; 200 is a normal close.
-  private static let firstErrorCode: Int = 300
   private static let frameEnd: Int = 0xce
 
   private var channels: [Int: AMQPChannel] = [:]
@@ -66,12 +64,9 @@ struct AMQPDecoder: WireDecoder {
     guard !method.isLogin else {
       return Decoded(text, as: .handshake, call: call ?? Decoded.noCall, operation: method.name)
     }
-    let isError: Bool =
-      method.closes && method.number >= Self.firstErrorCode
-      || ["basic.nack", "basic.return"].contains(method.name)
     var decoded: Decoded = Decoded(
-      text, as: call == nil ? .oneWay : .ordinary, isError: isError, call: call,
-      operation: method.name, key: method.address)
+      text, as: call == nil ? .oneWay : .ordinary, error: method.error, call: call,
+      operation: method.name, key: method.address, meaning: method.meaning)
     decoded.otherCalls = others
     return decoded
   }

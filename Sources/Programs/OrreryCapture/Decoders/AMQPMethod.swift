@@ -3,6 +3,22 @@ struct AMQPMethod {
   private static let connectionClass: Int = 10
   /// The ID of `connection.open`, which is the first method of its class after the login.
   private static let connectionOpen: Int = 40
+  /// The lowest reply code that is an error; 200 is a normal close.
+  private static let firstErrorCode: Int = 300
+  /// The reply codes that answer about a request or the data: no route, not found, and precondition failed.
+  private static let verdicts: [Int] = [312, 404, 406]
+  /// What a client's methods do; the others of the classes `connection` and `channel` are upkeep too.
+  private static let meanings: [String: RequestMeaning] = RequestMeaning.table([
+    (.upkeep, "basic.qos basic.cancel confirm.select"),
+    (.begin, "tx.select"), (.commit, "tx.commit"), (.rollback, "tx.rollback"),
+    (RequestMeaning(.subscribes), "basic.consume"),
+    (
+      RequestMeaning(.overwrites),
+      "exchange.declare exchange.delete exchange.bind exchange.unbind queue.declare queue.bind "
+        + "queue.purge queue.delete queue.unbind basic.ack basic.reject basic.nack"
+    ),
+    (RequestMeaning(.accumulates), "basic.publish"),
+  ])
 
   /// The class and the method, such as `basic.publish`.
   let name: String
@@ -19,6 +35,22 @@ struct AMQPMethod {
   var asks: Bool { kind == .request && !flags.contains("no-wait") }
   var answers: Bool { kind == .reply }
   var closes: Bool { name == "connection.close" || name == "channel.close" }
+
+  /// What the method does if a client sends it.
+  var meaning: RequestMeaning {
+    // A message that needs an acknowledgement returns to its queue if the reply is lost.
+    if name == "basic.get" { return RequestMeaning(flags.contains("no-ack") ? .takes : .reads) }
+    if flags.contains("passive") { return RequestMeaning(.reads) }
+    if name.hasPrefix("connection.") || name.hasPrefix("channel.") { return .upkeep }
+    return Self.meanings[name] ?? .unknown
+  }
+
+  /// The error that the method reports if a broker sends it.
+  var error: ReplyError? {
+    if name == "basic.nack" { return ReplyError(name, is: .failure) }
+    guard name == "basic.return" || closes && number >= Self.firstErrorCode else { return nil }
+    return ReplyError("AMQP \(number)", is: Self.verdicts.contains(number) ? .verdict : .failure)
+  }
 
   init?(from cursor: inout ByteCursor) {
     guard let classID = cursor.bigEndian(2), let methodID = cursor.bigEndian(2) else { return nil }

@@ -9,6 +9,7 @@ package struct CallTracker {
     package let text: String
     /// The request's frames, up to `keptBytes`.
     package let bytes: [UInt8]
+    let summary: RequestSummary
   }
 
   /// What the first bytes of a connection say about whether its calls need tracking.
@@ -61,11 +62,14 @@ package struct CallTracker {
       guard let id = decoded.call, id != Decoded.noCall else { continue }
       let call: Call? = open.removeValue(forKey: id)
       if !isRequest, let call { answered.append((call, decoded.text)) }
-      guard isRequest, !decoded.isError else { continue }
+      guard isRequest, !decoded.cancelsCall else { continue }
       // The end of a stream says less than the message before it.
-      let text: String = decoded.onlyEndsStream ? call?.text ?? decoded.text : decoded.text
+      let named: Call? = decoded.onlyEndsStream ? call : nil
       let earlier: [UInt8] = call?.bytes ?? []
-      latest = Call(text: text, bytes: earlier + frames.prefix(Self.keptBytes - earlier.count))
+      latest = Call(
+        text: named?.text ?? decoded.text,
+        bytes: earlier + frames.prefix(Self.keptBytes - earlier.count),
+        summary: named?.summary ?? RequestSummary(of: decoded))
       open[id] = latest
       requestCount += 1
     }

@@ -60,6 +60,15 @@ struct HTTP2Decoder: WireDecoder {
     /// The method of a request; in gRPC the path names the method, and nothing names a key.
     var operation: String? { fields[isGRPC ? ":path" : ":method"] }
     var key: String? { isGRPC ? nil : fields[":path"] }
+
+    /// gRPC does not say what a method does, so its name has to tell.
+    var meaning: RequestMeaning {
+      guard let operation else { return .unknown }
+      guard isGRPC else { return HTTPDecoder.methods[operation] ?? .unknown }
+      guard !operation.hasPrefix("/grpc.health.") else { return .upkeep }
+      return RequestMeaning(
+        UnknownProtocol.effect(ofName: operation.split(separator: "/").last ?? ""))
+    }
   }
 
   /// The decoding state of one direction of the connection.
@@ -85,6 +94,11 @@ struct HTTP2Decoder: WireDecoder {
     OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS \
     PERMISSION_DENIED RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED \
     INTERNAL UNAVAILABLE DATA_LOSS UNAUTHENTICATED
+    """.entries
+  /// The statuses of gRPC that answer about the request or the data, as a 4xx does in HTTP.
+  private static let verdicts: [String] = """
+    INVALID_ARGUMENT NOT_FOUND ALREADY_EXISTS PERMISSION_DENIED FAILED_PRECONDITION OUT_OF_RANGE \
+    UNAUTHENTICATED
     """.entries
   /// How many housekeeping frames may stand between two frames of one message; the bound keeps the look-ahead cheap.
   private static let mostSkipped: Int = 4
@@ -176,17 +190,18 @@ struct HTTP2Decoder: WireDecoder {
     }
     let isLast: Bool = side == 1 && half.hasEnded
     let role: CapturedMessage.Role = !half.hasBegun || isLast ? .ordinary : .oneWay
-    let (head, isError): (String, Bool) =
-      side == 0 ? (Self.name(of: half), false) : Self.status(of: half)
+    let (head, error): (String, ReplyError?) =
+      side == 0 ? (Self.name(of: half), nil) : Self.status(of: half)
     let onlyEndsStream: Bool = !hasData && !isLast && half.hasBegun
     let body: String = hasData || isLast ? Self.body(of: half) : onlyEndsStream ? "ends" : ""
     half.hasBegun = true
     sides[side].streams[stream] = half
     if isLast { close(stream) }
     var decoded: Decoded = Decoded(
-      body.isEmpty ? head : "\(head) \(body)", as: role, isError: isError, call: stream,
+      body.isEmpty ? head : "\(head) \(body)", as: role, error: error, call: stream,
       operation: side == 0 ? half.operation : nil, key: side == 0 ? half.key : nil)
     decoded.onlyEndsStream = onlyEndsStream
+    if side == 0 { decoded.meaning = onlyEndsStream ? .upkeep : half.meaning }
     return decoded
   }
 
@@ -206,24 +221,31 @@ struct HTTP2Decoder: WireDecoder {
         text, as: frame.type == Frame.goAway ? .oneWay : .handshake, call: Decoded.noCall)
     }
     close(frame.stream)
-    return Decoded(
+    var decoded: Decoded = Decoded(
       isRequest ? "\(text) of \(Self.name(of: request))" : text,
       as: isRequest ? .oneWay : .ordinary,
-      isError: true, call: frame.stream)
+      error: ReplyError("RST_STREAM", is: .failure), call: frame.stream, meaning: .upkeep)
+    decoded.cancelsCall = isRequest
+    return decoded
   }
 
   private static func name(of half: Half) -> String {
     (half.isGRPC ? "" : "\(half.fields[":method"] ?? "?") ") + (half.fields[":path"] ?? "?")
   }
 
-  private static func status(of half: Half) -> (text: String, isError: Bool) {
+  private static func status(of half: Half) -> (text: String, error: ReplyError?) {
     let http: String = half.fields[":status"] ?? "?"
     guard let code = half.fields["grpc-status"] else {
-      return (half.isGRPC && http == "200" ? "streams" : http, (Int(http) ?? 0) >= 400)
+      return (
+        half.isGRPC && http == "200" ? "streams" : http,
+        Int(http).flatMap(ReplyError.init(httpStatus:))
+      )
     }
     let name: String = Int(code).flatMap(statuses.at) ?? "status \(code)"
     let detail: String = half.fields["grpc-message"] ?? ""
-    return (detail.isEmpty ? name : "\(name): \(detail)", code != "0")
+    let error: ReplyError = ReplyError(
+      "gRPC \(name)", is: verdicts.contains(name) ? .verdict : .failure)
+    return (detail.isEmpty ? name : "\(name): \(detail)", code == "0" ? nil : error)
   }
 
   private static func body(of half: Half) -> String {

@@ -4,8 +4,11 @@
 struct HTTPDecoder: WireDecoder {
   /// A body with more chunks than this counts as a stream, such as a watch, and each chunk as a message.
   private static let mostChunks: Int = 8
-  /// The lowest status code that reports an error.
-  private static let firstErrorStatus: Int = 400
+  /// The methods by what RFC 9110 promises of them; it promises nothing of `POST`, nor RFC 5789 of `PATCH`.
+  static let methods: [String: RequestMeaning] = RequestMeaning.table([
+    (RequestMeaning(.reads), "GET HEAD OPTIONS"), (RequestMeaning(.overwrites), "PUT"),
+    (RequestMeaning(.writesOnce), "DELETE"), (RequestMeaning(.accumulates), "POST PATCH"),
+  ])
 
   /// The framers of the client's and the server's streamed body; nil while that side is not within one.
   private var streams: [HTTPFramer?] = [nil, nil]
@@ -23,7 +26,26 @@ struct HTTPDecoder: WireDecoder {
     let method: String = words[0].printable
     let target: String = words[1].printable
     guard let body = body(framedBy: framer, from: &cursor, of: side) else { return nil }
-    return Decoded(Self.text("\(method) \(target)", with: body), operation: method, key: target)
+    return Decoded(
+      Self.text("\(method) \(target)", with: body), operation: method, key: target,
+      meaning: Self.methods[method])
+  }
+
+  /// Sums up a live request; nil unless it begins with a whole request line.
+  static func summary(startOf request: ArraySlice<UInt8>) -> RequestSummary? {
+    let version: String.UTF8View = " HTTP/1.".utf8
+    let line: ArraySlice<UInt8> = request.prefix { $0 >= UInt8(ascii: " ") }
+    guard line.dropLast().suffix(version.count).elementsEqual(version) else { return nil }
+    let method: ArraySlice<UInt8> = line.prefix { $0 != UInt8(ascii: " ") }
+    var summary: RequestSummary = RequestSummary(
+      verb: method, meaning: methods[method.inCapitals] ?? .unknown)
+    summary.isHTTP = true
+    return summary
+  }
+
+  static func error(startOf reply: ArraySlice<UInt8>) -> ReplyError? {
+    guard case .status(let status) = HTTPResponseStart(reply) else { return nil }
+    return ReplyError(httpStatus: status)
   }
 
   /// Decodes the rest of a response whose head `framer` has read.
@@ -32,18 +54,18 @@ struct HTTPDecoder: WireDecoder {
   ) -> Decoded? {
     // An informational response precedes the real one, except for 101, which switches protocols.
     if status.hasPrefix("1") { return Decoded(status, as: status == "101" ? .ordinary : .oneWay) }
-    let isError: Bool = framer.status >= Self.firstErrorStatus
+    let error: ReplyError? = ReplyError(httpStatus: framer.status)
     // The response to HEAD announces a body that does not follow.
     if cursor.rest.isEmpty || cursor.rest.starts(with: "HTTP/1.".utf8) {
-      return Decoded(status, isError: isError)
+      return Decoded(status, error: error)
     }
     if case .content(let length) = framer.part, case let count = cursor.rest.count, count < length {
       return cursor.take(count).map {
-        Decoded(Self.text("\(status) (\(count) of \(length) bytes)", with: $0), isError: isError)
+        Decoded(Self.text("\(status) (\(count) of \(length) bytes)", with: $0), error: error)
       }
     }
     return body(framedBy: framer, from: &cursor, of: 1).map {
-      Decoded(Self.text(status, with: $0), isError: isError)
+      Decoded(Self.text(status, with: $0), error: error)
     }
   }
 
@@ -76,6 +98,40 @@ struct HTTPDecoder: WireDecoder {
     }
     streams[side] = start
     return []
+  }
+}
+
+/// What the first bytes of a live reply say about whether it is a response of HTTP/1.
+package enum HTTPResponseStart: Equatable {
+  case status(Int)
+  /// The bytes are the start of a status line whose code is yet to come.
+  case incomplete
+  case foreign
+
+  /// The length of a status line up to the end of its code, which is all that is read.
+  package static let length: Int = "HTTP/1.1 500".utf8.count
+  private static let codeLength: Int = 3
+  /// The statuses after which the request goes on; 101 is among them, but switches protocols.
+  private static let informational: Range<Int> = 100..<200
+  private static let switchingProtocols: Int = 101
+
+  package init(_ bytes: ArraySlice<UInt8>) {
+    if !zip(bytes, "HTTP/1.".utf8).allSatisfy(==) {
+      self = .foreign
+    } else if bytes.count < Self.length {
+      self = .incomplete
+    } else {
+      let code: ArraySlice<UInt8> = bytes.prefix(Self.length).suffix(Self.codeLength)
+      self = Int(String(decoding: code, as: UTF8.self)).map(Self.status) ?? .foreign
+    }
+  }
+
+  /// Whether some bytes are only `100 Continue` or the like, after which the request goes on.
+  package static func isInterim(_ bytes: [UInt8]) -> Bool {
+    guard case .status(let status) = Self(bytes[...]), informational.contains(status),
+      status != switchingProtocols
+    else { return false }
+    return bytes.firstRange(of: Array("\r\n\r\n".utf8)).map { $0.upperBound == bytes.count } ?? true
   }
 }
 

@@ -4,6 +4,19 @@ struct MQTTDecoder: WireDecoder {
     case connect = 1
     case connack, publish, puback, pubrec, pubrel, pubcomp, subscribe, suback, unsubscribe, unsuback
     case pingreq, pingresp, disconnect, auth
+
+    /// What a client's packet does; a PUBLISH of QoS 2 is the only one whose repetition a broker recognises.
+    func effect(flags: Int) -> RequestEffect {
+      switch self {
+      case .publish: flags >> 1 & 3 == 2 ? .writesOnce : .accumulates
+      case .pubrel: .commits
+      case .puback, .pubrec, .pubcomp: .overwrites
+      case .subscribe: .subscribes
+      case .connect, .connack, .suback, .unsubscribe, .unsuback, .pingreq, .pingresp, .disconnect,
+        .auth:
+        .upkeep
+      }
+    }
   }
 
   /// The call ID that pairs CONNECT with CONNACK, which have no packet ID.
@@ -37,7 +50,7 @@ struct MQTTDecoder: WireDecoder {
   /// The bytes of the current packet that have not been read yet.
   private var body: ByteCursor = ByteCursor([])
   private var phrase: Phrase = Phrase()
-  private var isError: Bool = false
+  private var error: ReplyError?
   /// The packet's topic, its first topic filter, or the client's ID in a CONNECT.
   private var key: String?
 
@@ -53,7 +66,7 @@ struct MQTTDecoder: WireDecoder {
       let size = cursor.varint(), (0..<1 << 28).contains(size)
     else { return nil }
     guard let bytes = cursor.take(size) else { return cursor.cutShort(of: size) }
-    (body, phrase, isError, key) = (ByteCursor(bytes), Phrase(), false, nil)
+    (body, phrase, error, key) = (ByteCursor(bytes), Phrase(), nil, nil)
     let name: String = "\(kind)".uppercased()
     phrase.add(name)
     var call: Int? = [.connect, .connack].contains(kind) ? Self.connecting : nil
@@ -75,8 +88,8 @@ struct MQTTDecoder: WireDecoder {
     let asks: Bool = [.connect, .publish, .pubrel, .subscribe, .unsubscribe].contains(kind)
     if asks != isRequest { call = nil }
     return Decoded(
-      phrase.text, as: call == nil ? .oneWay : .ordinary, isError: isError, call: call,
-      operation: name, key: key)
+      phrase.text, as: call == nil ? .oneWay : .ordinary, error: error, call: call,
+      operation: name, key: key, meaning: RequestMeaning(kind.effect(flags: first)))
   }
 
   /// Reads a CONNECT packet, and stops before the user name and the password.
@@ -99,7 +112,7 @@ struct MQTTDecoder: WireDecoder {
     guard let flags = body.bigEndian(1), let code = body.bigEndian(1) else { return }
     guard code != 0 else { return phrase.add(flags & 1 == 0 ? "new session" : "session present") }
     if let refusal = Self.refusals.at(code - 1) { phrase.add(refusal) } else { show(reason: code) }
-    isError = true
+    error = Self.error(code)
   }
 
   /// Reads a PUBLISH packet and returns its packet ID; nil at QoS 0, which has none.
@@ -164,6 +177,10 @@ struct MQTTDecoder: WireDecoder {
   private mutating func show(reason code: Int?, after separator: String = " ") {
     guard let code, code != 0 else { return }
     phrase.add(Self.reasons[code] ?? "reason 0x\(String(code, radix: 16))", after: separator)
-    isError = isError || code >= 0x80
+    if code >= 0x80 { error = error ?? Self.error(code) }
+  }
+
+  private static func error(_ code: Int) -> ReplyError {
+    ReplyError("MQTT 0x\(String(code, radix: 16))", is: .failure)
   }
 }

@@ -4,6 +4,7 @@ struct MySQLDecoder: WireDecoder {
   /// type.
   private final class Statement {
     let text: String
+    let meaning: RequestMeaning
     var parameterCount: Int
     var parameters: [Int] = []
     var columns: [Int] = []
@@ -13,6 +14,7 @@ struct MySQLDecoder: WireDecoder {
     /// Takes the statement's text, and counts its question marks as parameters until the server gives the true count.
     init(_ text: ArraySlice<UInt8>) {
       (self.text, parameterCount) = (text.printable, text.count { $0 == UInt8(ascii: "?") })
+      meaning = SQLMeaning.meaning(of: text)
     }
   }
 
@@ -44,6 +46,8 @@ struct MySQLDecoder: WireDecoder {
   private static let latest: Int = 0xffff_ffff
   /// How many parameters or columns are shown; more would seldom fit into a message's text.
   private static let mostValues: Int = 16
+  /// The size of an error's mark, code and SQLSTATE, which its text follows.
+  private static let shortestError: Int = 9
 
   /// The capability flags of the server, and after the login those that both ends have; nil before the server's
   /// greeting.
@@ -58,6 +62,29 @@ struct MySQLDecoder: WireDecoder {
     var cursor: ByteCursor = ByteCursor(bytes)
     guard case (let sequence, var body)? = cursor.mysqlPacket() else { return false }
     return sequence == 0 && body.littleEndian(1) == 10 && body.letter?.isNumber == true
+  }
+
+  /// Sums up a live request, which may be cut short; nil unless it is one packet with a ping or a statement's text.
+  static func summary(startOf request: ArraySlice<UInt8>) -> RequestSummary? {
+    var cursor: ByteCursor = ByteCursor(request)
+    guard let size = cursor.littleEndian(3), cursor.littleEndian(1) == 0, size >= cursor.rest.count,
+      let command = cursor.littleEndian(1).flatMap(Command.init)
+    else { return nil }
+    if command == .ping, size == 1 { return RequestSummary(family: "PING", meaning: .upkeep) }
+    guard command == .query || command == .prepare,
+      let summary = SQLMeaning.summary(of: cursor.rest),
+      summary.verb != nil
+    else { return nil }
+    return command == .query ? summary : RequestSummary(family: "PREPARE", meaning: .upkeep)
+  }
+
+  /// The error of a live reply that is one packet.
+  static func error(startOf reply: ArraySlice<UInt8>) -> ReplyError? {
+    var cursor: ByteCursor = ByteCursor(reply)
+    guard let body = cursor.mysqlPacket()?.body, cursor.rest.isEmpty,
+      body.rest.count > shortestError
+    else { return nil }
+    return body.mysqlError?.error
   }
 
   mutating func next(from cursor: inout ByteCursor, isRequest: Bool) -> Decoded? {
@@ -98,25 +125,30 @@ struct MySQLDecoder: WireDecoder {
     let name: String = sql ?? "statement \(id ?? 0)"
     if command?.isAnswered ?? true { open.append((command, statement)) }
     switch command {
-    case .quit: return Decoded("QUIT", as: .oneWay, operation: "QUIT")
+    case .quit: return Decoded("QUIT", as: .oneWay, operation: "QUIT", meaning: .upkeep)
     case .useDatabase:
       let database: String = body.rest.printable
       return Decoded("USE \(database)", as: .handshake, operation: "USE", key: database)
     case .query:
       // MySQL 8 puts the counts of query attributes first.
       let query: String = body.rest.drop { $0 < 2 }.printable
-      return Decoded(query, about: query)
-    case .ping: return Decoded("PING", operation: "PING")
-    case .prepare: return Decoded("PREPARE \(name)", about: sql, operation: "PREPARE")
+      return Decoded(query, about: query, meaning: SQLMeaning.meaning(of: body.rest))
+    case .ping: return Decoded("PING", operation: "PING", meaning: .upkeep)
+    case .prepare:
+      return Decoded("PREPARE \(name)", about: sql, operation: "PREPARE", meaning: .upkeep)
     case .execute:
       guard let statement else { return Decoded("EXECUTE \(name)", operation: "EXECUTE") }
-      return Decoded(name.with(parameters(of: statement, in: &body)), about: sql)
+      return Decoded(
+        name.with(parameters(of: statement, in: &body)), about: sql, meaning: statement.meaning)
     case .sendLongData:
       statement?.long.insert(body.littleEndian(2) ?? 0)
-      return Decoded("a long parameter, \(Decoded(opaque: body.rest).text)", as: .oneWay)
-    case .close: return Decoded("CLOSE \(name)", as: .oneWay, operation: "CLOSE")
-    case .reset: return Decoded("RESET \(name)", about: sql, operation: "RESET")
-    case .fetch: return Decoded("FETCH from \(name)", about: sql, operation: "FETCH")
+      return Decoded(
+        "a long parameter, \(Decoded(opaque: body.rest).text)", as: .oneWay, meaning: .upkeep)
+    case .close: return Decoded("CLOSE \(name)", as: .oneWay, operation: "CLOSE", meaning: .upkeep)
+    case .reset: return Decoded("RESET \(name)", about: sql, operation: "RESET", meaning: .upkeep)
+    case .fetch:
+      return Decoded(
+        "FETCH from \(name)", about: sql, operation: "FETCH", meaning: RequestMeaning(.reads))
     case nil: return Decoded("command \(code)")
     }
   }
@@ -155,7 +187,7 @@ struct MySQLDecoder: WireDecoder {
       others.append(body)
     }
     let request: (command: Command?, statement: Statement?)? = numbered == 1 ? open.popFirst() : nil
-    if let error = (others.last ?? first).mysqlError { return Decoded(error, isError: true) }
+    if let (text, error) = (others.last ?? first).mysqlError { return Decoded(text, error: error) }
     guard numbered == 1 else { return Decoded("OK", as: .handshake) }
     let statement: Statement? = request?.command == .query ? nil : request?.statement
     if request?.command == .fetch {
@@ -236,10 +268,14 @@ extension ByteCursor {
 
   fileprivate var endsRows: Bool { rest.first == 0xfe && rest.count < 0xff_ffff }
 
-  fileprivate var mysqlError: String? {
+  fileprivate var mysqlError: (text: String, error: ReplyError)? {
     var body: ByteCursor = self
     guard body.littleEndian(1) == 0xff, let code = body.littleEndian(2) else { return nil }
-    return "ERROR \(code): \(body.rest.dropFirst(body.letter == "#" ? 6 : 0).printable)"
+    let state: ArraySlice<UInt8> = body.rest.prefix(body.letter == "#" ? 6 : 0)
+    return (
+      "ERROR \(code): \(body.rest.dropFirst(state.count).printable)",
+      ReplyError("MySQL error \(code)", sqlState: state.dropFirst().printable)
+    )
   }
 
   /// The type in a column definition, with 0x8000 added if it is unsigned.

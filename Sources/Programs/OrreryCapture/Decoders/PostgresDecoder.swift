@@ -6,15 +6,19 @@ struct PostgresDecoder: WireDecoder {
   /// the statement.
   private final class Statement {
     let text: String
+    let meaning: RequestMeaning
     var parameters: [Int] = []
     var columns: [Int] = []
 
-    init(_ text: String) { self.text = text }
+    init(_ text: String, meaning: RequestMeaning = .unknown) {
+      (self.text, self.meaning) = (text, meaning)
+    }
   }
 
   /// One execution of a statement within an extended query.
   private struct Execution {
     let statement: String
+    let meaning: RequestMeaning
     /// The operation if that is not the statement's verb.
     var operation: String?
     /// Returns the statement with its values, whose types may be described only later on the connection.
@@ -38,13 +42,47 @@ struct PostgresDecoder: WireDecoder {
       && [3, 1_234].contains(cursor.bigEndian(2))
   }
 
+  /// Sums up a live request, which may be cut short; nil unless it is a handshake or has the text of a statement.
+  static func summary(startOf request: ArraySlice<UInt8>) -> RequestSummary? {
+    var cursor: ByteCursor = ByteCursor(request)
+    if begins(request), cursor.bigEndian(4) == request.count { return .handshake }
+    cursor = ByteCursor(request)
+    var statements: [RequestSummary] = []
+    var (executes, hasEnded): (Bool, Bool) = (false, false)
+    while case (let type, var body)? = cursor.startOfPostgresMessage(), "pPQBEDCHS".contains(type) {
+      if type == "p" { return .handshake }
+      // The name of a statement precedes its text.
+      if type == "Q" || type == "P" && body.take(until: 0) != nil,
+        let statement = SQLMeaning.summary(of: body.rest.prefix { $0 != 0 })
+      {
+        statements.append(statement)
+      }
+      executes = executes || "QBE".contains(type)
+      hasEnded = "HS".contains(type)
+    }
+    guard let summary = RequestSummary(together: statements) else { return nil }
+    return hasEnded && !executes ? RequestSummary(family: "PREPARE", meaning: .upkeep) : summary
+  }
+
+  /// The first error among the messages at the start of a live reply.
+  static func error(startOf reply: ArraySlice<UInt8>) -> ReplyError? {
+    var cursor: ByteCursor = ByteCursor(reply)
+    while case (let type, var body)? = cursor.startOfPostgresMessage() {
+      guard type == "E", body.letter == "S" else { continue }
+      // Without a whole code, the rest of the error is yet to come.
+      let fields: [Character: Substring] = fields(in: &body)
+      return fields["C"].map(error(withCode:))
+    }
+    return nil
+  }
+
   mutating func next(from cursor: inout ByteCursor, isRequest: Bool) -> Decoded? {
     if isRequest, Self.begins(cursor.rest) {
       guard let size = cursor.bigEndian(4), let body = cursor.take(size - 4) else { return nil }
       if body.first == 0 { return Decoded("startup", as: .handshake, operation: "startup") }
       return size == 8
         ? Decoded("encryption request", as: .handshake)
-        : Decoded("cancel", as: .oneWay, operation: "cancel")
+        : Decoded("cancel", as: .oneWay, operation: "cancel", meaning: .upkeep)
     }
     guard !isRequest else { return request(from: &cursor) }
     if !hasStarted, let letter = cursor.letter, "SNG".contains(letter), cursor.take(1) != nil {
@@ -62,8 +100,9 @@ struct PostgresDecoder: WireDecoder {
     while case (let type, var body)? = cursor.postgresMessage() {
       switch type {
       case "P":
-        guard let name = body.string(), let text = body.string() else { return nil }
-        statements[name] = Statement(text)
+        guard let name = body.string(), let sql = body.take(until: 0) else { return nil }
+        let text: String = sql.printable
+        statements[name] = Statement(text, meaning: SQLMeaning.meaning(of: sql))
         statements[name]?.parameters = body.postgresNumbers(of: 4)
         prepared.append(text)
       case "B":
@@ -75,7 +114,10 @@ struct PostgresDecoder: WireDecoder {
         let portal: Portal? = isStatement ? statements[name].map { ($0, []) } : portals[name]
         open.append((type, portal))
         if type == "E", executed.isEmpty, let text = portal?.statement.text {
-          executed.append(Execution(statement: text, operation: "FETCH") { "FETCH from \(text)" })
+          executed.append(
+            Execution(statement: text, meaning: RequestMeaning(.reads), operation: "FETCH") {
+              "FETCH from \(text)"
+            })
         }
       case "C", "H": break
       case "S": open.append((type, nil))
@@ -98,9 +140,12 @@ struct PostgresDecoder: WireDecoder {
       prepared.isEmpty ? "sync" : prepared.map { "PREPARE \($0)" }.joined(separator: "; ")
     guard let first = executed.first else {
       return Decoded(
-        preparation, about: prepared.first, operation: prepared.isEmpty ? "sync" : "PREPARE")
+        preparation, about: prepared.first, operation: prepared.isEmpty ? "sync" : "PREPARE",
+        meaning: .upkeep)
     }
-    var decoded: Decoded = Decoded(preparation, about: first.statement, operation: first.operation)
+    var decoded: Decoded = Decoded(
+      preparation, about: first.statement, operation: first.operation,
+      meaning: executed.reduce(.upkeep) { $0.followed(by: $1.meaning) })
     decoded.revision = { executed.map { $0.text() }.joined(separator: "; ") }
     return decoded
   }
@@ -112,9 +157,12 @@ struct PostgresDecoder: WireDecoder {
     switch type {
     case "Q":
       open.append((type, (Statement(""), [])))
-      return body.string().map { Decoded($0, about: $0) }
+      return body.take(until: 0).map { sql in
+        let text: String = sql.printable
+        return Decoded(text, about: text, meaning: SQLMeaning.meaning(of: sql))
+      }
     case "p": return Decoded("password", as: .handshake)
-    case "X": return Decoded("terminate", as: .oneWay, operation: "terminate")
+    case "X": return Decoded("terminate", as: .oneWay, operation: "terminate", meaning: .upkeep)
     case "d": return Decoded("COPY data, \(Decoded(opaque: body.rest).text)", as: .oneWay)
     case "c", "f":
       if cursor.letter == "S", cursor.postgresMessage() != nil { open.append(("S", nil)) }
@@ -130,14 +178,14 @@ struct PostgresDecoder: WireDecoder {
     let formats: [Int] = body.postgresNumbers(of: 2)
     let values: [ArraySlice<UInt8>?] = body.postgresValues()
     portals[portal] = (statement, body.postgresNumbers(of: 2))
-    return Execution(statement: statement.text) {
+    return Execution(statement: statement.text, meaning: statement.meaning) {
       statement.text.with(PostgresValue.texts(values, of: statement.parameters, in: formats))
     }
   }
 
   private mutating func reply(from cursor: inout ByteCursor) -> Decoded? {
     var (parts, rows): ([String], ResultRows) = ([], ResultRows())
-    var (isFirst, isError): (Bool, Bool) = (true, false)
+    var (isFirst, error): (Bool, ReplyError?) = (true, nil)
     while case (let type, var body)? = cursor.postgresMessage() {
       switch type {
       // After any other code the server waits for a password.
@@ -161,8 +209,9 @@ struct PostgresDecoder: WireDecoder {
         parts.append(rows.count > 0 || tag.hasPrefix("SELECT") ? rows.text : tag)
         rows = ResultRows()
       case "E":
-        parts.append(Self.error(in: &body))
-        isError = true
+        let fields: [Character: Substring] = Self.fields(in: &body)
+        parts.append("\(fields["S"] ?? "ERROR") \(fields["C"] ?? ""): \(fields["M"] ?? "")")
+        error = error ?? Self.error(withCode: fields["C"] ?? "")
       default: break
       }
       follow(type, with: body)
@@ -171,7 +220,7 @@ struct PostgresDecoder: WireDecoder {
       guard type == "Z" || cursor.rest.isEmpty else { continue }
       defer { isCopying = false }
       let text: String = parts.isEmpty ? "ready" : parts.joined(separator: "; ")
-      return Decoded(text, as: isCopying ? .oneWay : .ordinary, isError: isError)
+      return Decoded(text, as: isCopying ? .oneWay : .ordinary, error: error)
     }
     return nil
   }
@@ -214,10 +263,15 @@ struct PostgresDecoder: WireDecoder {
     return Decoded("NOTIFY \(channel ?? "")", as: .oneWay, operation: "NOTIFY", key: channel)
   }
 
-  private static func error(in body: inout ByteCursor) -> String {
+  /// The fields of an ErrorResponse by their types.
+  private static func fields(in body: inout ByteCursor) -> [Character: Substring] {
     var fields: [Character: Substring] = [:]
     while let field = body.string(), let type = field.first { fields[type] = field.dropFirst() }
-    return "\(fields["S"] ?? "ERROR") \(fields["C"] ?? ""): \(fields["M"] ?? "")"
+    return fields
+  }
+
+  private static func error(withCode code: Substring) -> ReplyError {
+    ReplyError("SQLSTATE \(code)", sqlState: String(code))
   }
 }
 
@@ -227,6 +281,15 @@ extension ByteCursor {
       let size = bigEndian(4)
     else { return nil }
     return take(size - 4).map { (type, ByteCursor($0)) }
+  }
+
+  /// Takes as much of a message as there is.
+  ///
+  /// Nothing says that the bytes are of this protocol, so a length must be below 16 MiB, which that of a text is not.
+  fileprivate mutating func startOfPostgresMessage() -> (type: Character, body: ByteCursor)? {
+    guard rest.dropFirst().first == 0, let type = letter, take(1) != nil, let size = bigEndian(4)
+    else { return nil }
+    return take(min(size - 4, rest.count)).map { (type, ByteCursor($0)) }
   }
 
   /// Reads a 16-bit count, and then that many numbers of `size` bytes each.

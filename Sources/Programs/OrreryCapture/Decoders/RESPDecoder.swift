@@ -2,6 +2,12 @@
 struct RESPDecoder: WireDecoder {
   /// The length of the random mark that ends a snapshot of unknown size.
   private static let snapshotMarkLength: Int = 40
+  /// The errors that tell a client what to send next.
+  private static let redirections: [String] = ["MOVED", "ASK", "NOSCRIPT"]
+  /// The fewest capitals that are taken for the code of an error, if nothing else says that a reply is of Redis.
+  private static let shortestCode: Int = 3
+  /// How many bytes are kept of each word of a live request, which is enough for any command or option.
+  private static let longestKeyword: Int = 32
 
   /// The commands that await their replies, each with its name in capitals and its number of arguments.
   private var open: ArraySlice<(name: String, arguments: Int)> = []
@@ -37,7 +43,44 @@ struct RESPDecoder: WireDecoder {
     case "RESET": (isSubscribed, isMonitoring) = (false, false)
     default: break
     }
-    return Decoded(value.text, isError: value.isError)
+    return Decoded(value.text, error: value.isError ? Self.error(ArraySlice(value.text.utf8)) : nil)
+  }
+
+  /// The text of an error begins with its code, in capitals.
+  private static func error(_ text: ArraySlice<UInt8>) -> ReplyError {
+    let code: String = text.prefix(while: \.isASCIICapital).inCapitals
+    return ReplyError("-" + code, is: redirections.contains(code) ? .redirection : .failure)
+  }
+
+  /// The error at the start of a live reply; in a transaction it follows the reply to `MULTI`.
+  static func error(startOf reply: ArraySlice<UInt8>) -> ReplyError? {
+    var rest: ArraySlice<UInt8> = reply.trimmingPrefix("+OK\r\n".utf8)
+    guard rest.popFirst() == UInt8(ascii: "-"),
+      let end = rest.firstIndex(where: { !$0.isASCIICapital }),
+      end - rest.startIndex >= shortestCode
+    else { return nil }
+    return error(rest)
+  }
+
+  /// Sums up the commands at the start of a live request, of which the last may be cut short; nil if there are none.
+  static func summary(startOf request: ArraySlice<UInt8>) -> RequestSummary? {
+    var cursor: ByteCursor = ByteCursor(request)
+    var commands: [RequestSummary] = []
+    while commands.count < LiveRequest.mostMessages, let count = cursor.respLength(after: "*") {
+      var words: [ArraySlice<UInt8>] = []
+      while words.count < count, let length = cursor.respLength(after: "$"),
+        let word = cursor.take(length)
+      {
+        words.append(word.prefix(longestKeyword))
+        _ = cursor.line()
+      }
+      guard let name = words.first else { break }
+      let meaning: RequestMeaning = RESPCommands.meaning(
+        of: words.prefix(RESPCommands.mostWords).map(\.inCapitals))
+      commands.append(RequestSummary(verb: name, meaning: meaning))
+      if words.count < count { break }
+    }
+    return RequestSummary(together: commands)
   }
 
   /// Whether a value answers no command.
@@ -74,7 +117,7 @@ struct RESPDecoder: WireDecoder {
     return Decoded(
       isHandshake ? command.name : command.text,
       as: isOneWay ? .oneWay : isHandshake ? .handshake : .ordinary, operation: command.name,
-      key: isHandshake ? nil : command.firstArgument)
+      key: isHandshake ? nil : command.firstArgument, meaning: command.meaning)
   }
 
   /// Whether the server replies to a command; it also follows the changes that `CLIENT REPLY` makes.
@@ -118,6 +161,7 @@ private struct RESPCommand {
   let argumentCount: Int
   /// The first few words in capitals.
   let keywords: [String]
+  let meaning: RequestMeaning
 
   init?(from cursor: inout ByteCursor) {
     let parts: [String]
@@ -134,6 +178,10 @@ private struct RESPCommand {
     let words: [String] = parts.prefix(Self.keywordCount).flatMap(\.entries)
     (name, firstArgument) = (words.first ?? "", parts.at(1))
     keywords = words.prefix(Self.keywordCount).map { $0.uppercased() }
+    let arguments: [String] = parts.prefix(RESPCommands.mostWords).dropFirst().map {
+      $0.uppercased()
+    }
+    meaning = RESPCommands.meaning(of: keywords.prefix(1) + arguments)
   }
 
   /// Whether the command only sets up a session.
@@ -143,5 +191,13 @@ private struct RESPCommand {
     return first.hasPrefix("HELLO") || first.hasPrefix("AUTH")
       || first == "SELECT" && keywords.count > 1
       || first == "CLIENT" && (second.hasPrefix("SET") || second.hasPrefix("MAINT"))
+  }
+}
+
+extension ByteCursor {
+  /// Reads the line that gives the length of an array or a string; nil if it has another type.
+  fileprivate mutating func respLength(after type: Unicode.Scalar) -> Int? {
+    guard rest.first == UInt8(ascii: type) else { return nil }
+    return line().flatMap { Int(String(decoding: $0.dropFirst(), as: UTF8.self)) }
   }
 }

@@ -21,8 +21,9 @@ struct SQLOutline {
 
 extension Decoded {
   /// Creates a request about an SQL statement, whose verb is the operation unless `operation` names another.
-  init(_ text: String, about statement: String?, operation: String? = nil) {
+  init(_ text: String, about statement: String?, operation: String? = nil, meaning: RequestMeaning)
+  {
     let outline: SQLOutline? = statement.map { SQLOutline(of: $0) }
-    self.init(text, operation: operation ?? outline?.verb, key: outline?.object)
+    self.init(text, operation: operation ?? outline?.verb, key: outline?.object, meaning: meaning)
   }
 }

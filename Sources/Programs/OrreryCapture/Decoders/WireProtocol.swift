@@ -9,8 +9,12 @@ struct Decoded {
 
   var text: String
   var role: CapturedMessage.Role
-  /// For a reply, whether it is an error; for a request, whether the client thereby cancels its call.
-  var isError: Bool
+  /// What the message does, if it is a request.
+  var meaning: RequestMeaning
+  /// The error that the message reports, if it is a reply.
+  var error: ReplyError?
+  /// Whether the message is a request by which the client gives up its call.
+  var cancelsCall: Bool = false
   /// The message's stream ID or correlation ID; nil if replies come in the order of their requests.
   var call: Int?
   /// The IDs of further calls that this reply answers unless they already have a reply, as a cumulative acknowledgement
@@ -31,11 +35,12 @@ struct Decoded {
   var revision: (() -> String)?
 
   init(
-    _ text: String, as role: CapturedMessage.Role = .ordinary, isError: Bool = false,
-    call: Int? = nil, operation: String? = nil, key: String? = nil
+    _ text: String, as role: CapturedMessage.Role = .ordinary, error: ReplyError? = nil,
+    call: Int? = nil, operation: String? = nil, key: String? = nil, meaning: RequestMeaning? = nil
   ) {
     self.text = Self.shortened(text)
-    (self.role, self.isError, self.call) = (role, isError, call)
+    (self.role, self.error, self.call) = (role, error, call)
+    self.meaning = meaning ?? (role == .handshake ? .upkeep : .unknown)
     self.operation = operation?.isEmpty == true ? nil : operation
     self.key = key?.isEmpty == true ? nil : key
   }
@@ -88,13 +93,13 @@ protocol WireDecoder {
 }
 
 /// The protocols that have decoders; each is recognised by the first bytes of a connection, whatever its port.
-enum WireProtocol {
+package enum WireProtocol: Sendable {
   case resp, http, http2, kafka, postgres, mysql, zooKeeper, mqtt, amqp
 
   /// How many bytes are searched for the version in a request line of HTTP/1; many servers refuse longer lines.
   private static let longestRequestLine: Int = 8_192
 
-  init?(requests: [UInt8], replies: [UInt8]) {
+  package init?(requests: [UInt8], replies: [UInt8]) {
     if requests.starts(with: HTTP2Decoder.preface) {
       self = .http2
     } else if MySQLDecoder.greets(replies[...]) {
@@ -129,6 +134,15 @@ enum WireProtocol {
     case .zooKeeper: ZooKeeperDecoder()
     case .mqtt: MQTTDecoder()
     case .amqp: AMQPDecoder()
+    }
+  }
+
+  /// A decoder for any one request after the first; nil if requests show their protocol, or `CallTracker` follows them.
+  var decoderOfLaterRequests: (any WireDecoder)? {
+    switch self {
+    case .zooKeeper: ZooKeeperDecoder(hasConnected: true)
+    case .mqtt, .amqp: decoder()
+    case .resp, .http, .http2, .kafka, .postgres, .mysql: nil
     }
   }
 }

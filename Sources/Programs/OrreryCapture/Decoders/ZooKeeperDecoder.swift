@@ -8,9 +8,11 @@ struct ZooKeeperDecoder: WireDecoder {
     "NodeCreated NodeDeleted NodeDataChanged NodeChildrenChanged".entries
 
   /// Whether the client, and whether the server, has sent its first frame, which has no header.
-  private var hasBegun: [Bool] = [false, false]
+  private var hasBegun: [Bool]
   /// The operations of the unanswered requests by their xids, since a reply does not repeat its operation.
   private var open: [Int: ZooKeeperOperation] = [:]
+
+  init(hasConnected: Bool = false) { hasBegun = [hasConnected, hasConnected] }
 
   /// Whether some bytes begin with a request to connect; older clients omit its last byte, the read-only flag.
   static func begins(_ bytes: ArraySlice<UInt8>) -> Bool {
@@ -39,14 +41,16 @@ struct ZooKeeperDecoder: WireDecoder {
     guard body.take(isRequest ? 12 : 4) != nil, let timeout = body.signed(4),
       let id = body.bigEndian(8)
     else { return nil }
-    guard isRequest || timeout > 0 else { return Decoded("session expired", isError: true) }
+    guard isRequest || timeout > 0 else {
+      return Decoded("session expired", error: ReplyError("SessionExpired", is: .failure))
+    }
     let session: String = ZooKeeperReader.session(id)
     let request: String = id == 0 ? "connect new session" : "connect resumes \(session)"
     _ = body.juteBytes()
     let mode: String = !isRequest && body.bigEndian(1) == 1 ? ", read-only" : ""
     return Decoded(
       "\(isRequest ? request : session), timeout \(timeout) ms\(mode)",
-      operation: isRequest ? "connect" : nil)
+      operation: isRequest ? "connect" : nil, meaning: .upkeep)
   }
 
   private mutating func request(_ xid: Int, from body: inout ByteCursor) -> Decoded? {
@@ -57,7 +61,7 @@ struct ZooKeeperDecoder: WireDecoder {
     reader.read(request: operation)
     var decoded: Decoded = Decoded(
       reader.phrase.text, as: operation.role, call: Self.call(xid), operation: "\(operation.plain)",
-      key: reader.key)
+      key: reader.key, meaning: RequestMeaning(reader.effect))
     decoded.setsWatch = reader.setsWatch
     return decoded
   }
@@ -77,7 +81,7 @@ struct ZooKeeperDecoder: WireDecoder {
     var reader: ZooKeeperReader = ZooKeeperReader(cursor: body)
     reader.read(reply: operation, code: code)
     return Decoded(
-      reader.phrase.text, as: operation?.role ?? .ordinary, isError: reader.isError,
+      reader.phrase.text, as: operation?.role ?? .ordinary, error: reader.error,
       call: Self.call(xid), key: reader.key)
   }
 
@@ -109,6 +113,20 @@ private enum ZooKeeperOperation: Int {
   }
 
   var role: CapturedMessage.Role { [.ping, .auth, .sasl].contains(self) ? .handshake : .ordinary }
+
+  /// What the operation does unless its arguments say otherwise; a `multi` does what its parts do.
+  var effect: RequestEffect {
+    switch self {
+    case .ping, .auth, .sasl, .setWatches, .setWatches2, .removeWatches, .multi, .multiRead: .upkeep
+    case .exists, .getData, .getACL, .getChildren, .getChildren2, .sync, .check, .checkWatches,
+      .getEphemerals, .getAllChildrenNumber, .addWatch, .whoAmI:
+      .reads
+    // The end of a session deletes its ephemeral znodes.
+    case .setData, .setACL, .closeSession: .overwrites
+    case .create, .create2, .createContainer, .createTTL, .delete, .deleteContainer, .reconfig:
+      .writesOnce
+    }
+  }
 }
 
 /// Reads the body of one ZooKeeper message into its text.
@@ -122,6 +140,10 @@ private struct ZooKeeperReader {
   private static let modes: [String] = [
     "", "ephemeral", "sequential", "ephemeral sequential", "container", "ttl", "sequential ttl",
   ]
+  /// The modes in which each `create` makes a znode with a new number.
+  private static let sequentialModes: [Int] = [2, 3, 6]
+  /// The errors that answer about the data: NoNode, BadVersion, NoChildrenForEphemerals, NodeExists and NotEmpty.
+  private static let verdicts: [Int] = [noNode, -103, -108, -110, -111]
   private static let errors: [Int: String] = [
     -1: "SystemError", -2: "RuntimeInconsistency", -3: "DataInconsistency", -4: "ConnectionLoss",
     -5: "MarshallingError", -6: "Unimplemented", -7: "OperationTimeout", -8: "BadArguments",
@@ -134,7 +156,8 @@ private struct ZooKeeperReader {
 
   var cursor: ByteCursor
   var phrase: Phrase = Phrase()
-  var isError: Bool = false
+  var effect: RequestEffect = .upkeep
+  var error: ReplyError?
   /// The first path of a request; of a reply, the created path or the child with the lowest sequence number.
   var key: String?
   var setsWatch: Bool = false
@@ -145,6 +168,7 @@ private struct ZooKeeperReader {
 
   mutating func read(request operation: ZooKeeperOperation, after separator: String = " ") {
     phrase.add("\(operation.plain)", after: separator)
+    effect = max(effect, operation.effect)
     switch operation.plain {
     case .closeSession, .ping, .auth, .sasl, .reconfig, .whoAmI: break
     case .multi:
@@ -173,10 +197,14 @@ private struct ZooKeeperReader {
           return
         }
       }
-      phrase.add(cursor.signed(4).flatMap(Self.modes.at))
+      let mode: Int? = cursor.signed(4)
+      phrase.add(mode.flatMap(Self.modes.at))
+      if let mode, Self.sequentialModes.contains(mode) { effect = .accumulates }
       if operation == .createTTL { phrase.add(cursor.signed(8).map { "\($0) ms" }) }
     case .delete, .setData, .check:
-      if let version = cursor.signed(4), version != -1 { phrase.add("if version \(version)") }
+      guard let version = cursor.signed(4), version != -1 else { break }
+      phrase.add("if version \(version)")
+      if operation == .setData { effect = max(effect, .writesOnce) }
     case .exists, .getData, .getChildren:
       let isWatched: Bool = cursor.bigEndian(1) == 1
       setsWatch = setsWatch || isWatched
@@ -189,8 +217,8 @@ private struct ZooKeeperReader {
   mutating func read(reply operation: ZooKeeperOperation?, code: Int) {
     guard code == 0 else {
       // NoNode is the ordinary way in which `exists` says no.
-      isError = operation != .exists || code != Self.noNode
-      return phrase.add(Self.error(code))
+      if operation != .exists || code != Self.noNode { error = Self.error(code) }
+      return phrase.add(Self.error(code).name)
     }
     guard operation?.plain == .multi else { return read(resultOf: operation) }
     var number: Int = 0
@@ -198,10 +226,10 @@ private struct ZooKeeperReader {
       number += 1
       if type != -1 {
         read(resultOf: ZooKeeperOperation(rawValue: type))
-      } else if let code = cursor.signed(4), code != 0, !isError || operation == .multiRead {
+      } else if let code = cursor.signed(4), code != 0, error == nil || operation == .multiRead {
         // The other operations of a failed transaction only say that they were not applied.
-        phrase.add("\(Self.error(code)) in operation \(number)", after: "; ")
-        isError = true
+        phrase.add("\(Self.error(code).name) in operation \(number)", after: "; ")
+        error = error ?? Self.error(code)
       }
     }
     phrase.add("OK", if: number == 0)
@@ -268,7 +296,9 @@ private struct ZooKeeperReader {
     phrase.add(text, after: separator)
   }
 
-  private static func error(_ code: Int) -> String { errors[code] ?? "error \(code)" }
+  private static func error(_ code: Int) -> ReplyError {
+    ReplyError(errors[code] ?? "error \(code)", is: verdicts.contains(code) ? .verdict : .failure)
+  }
 }
 
 extension ByteCursor {

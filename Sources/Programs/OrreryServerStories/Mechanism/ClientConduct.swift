@@ -19,10 +19,6 @@ struct ClientConduct: Mechanism {
   private static let mostExamined: Int = 200
   /// Linux's number for `ECONNREFUSED`.
   private static let connectionRefused: Int32 = 111
-  /// The verbs of requests whose effect ends with their connection or session, in Redis, PostgreSQL, AMQP and NATS.
-  private static let subscriptions: [String] = [
-    "subscribe", "psubscribe", "listen", "basic.consume", "sub",
-  ]
 
   let story: ServerStory
 
@@ -73,7 +69,7 @@ struct ClientConduct: Mechanism {
   /// The observation that a node subscribed on a connection that has since ended, and never subscribed again.
   private func lostSubscription(of node: Int) -> Story.Link? {
     let all: [CapturedMessage] = run.requests[node].filter { request in
-      request.sent < end && Self.subscriptions.contains(request.operation?.lowercased() ?? "")
+      request.sent < end && request.meaning.effect == .subscribes
     }
     guard let last = all.last, !all.contains(where: { isOpen(run.capture.flows[$0.flow]) }),
       let close = run.capture.flows[last.flow].history.end?.moment

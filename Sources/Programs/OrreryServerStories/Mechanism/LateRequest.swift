@@ -5,11 +5,6 @@ import Reporting
 
 /// A request that its server read after the client's end of the connection had closed, and after a later request.
 struct LateRequest {
-  /// Words in the names of operations that change nothing, so that their order does not matter.
-  private static let readingWords: [String] = [
-    "get", "head", "select", "show", "fetch", "metadata", "heartbeat", "list", "describe", "find",
-    "range", "ping", "exists",
-  ]
   /// How many requests are shown of those that overtook a late one: the first, and the last before it.
   private static let shownOvertakers: (first: Int, last: Int) = (1, 2)
 
@@ -55,16 +50,10 @@ struct LateRequest {
     (self.request, self.closed, self.read) = (request, closed, read)
     overtakers = later.prefix(first) + later.dropFirst(first).suffix(last)
   }
-
-  fileprivate static func isReading(_ operation: String) -> Bool {
-    readingWords.contains(where: operation.lowercased().contains)
-  }
 }
 
 extension CapturedMessage {
-  var mayChangeData: Bool {
-    role != .handshake && !LateRequest.isReading(operation ?? "")
-  }
+  var mayChangeData: Bool { meaning.effect.mayWrite }
 }
 
 /// Finds a request that took effect out of order, after its client had given up on it.

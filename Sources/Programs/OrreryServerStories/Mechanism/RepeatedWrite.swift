@@ -18,10 +18,6 @@ struct RepeatedWrite {
   private static let workBeforeFirst: Int = 4
   /// How many of a server's last requests to other servers are shown up to the second of its two duplicate writes.
   private static let workBeforeSecond: Int = 2
-  /// The verbs of requests that are not idempotent, in SQL, HTTP and Redis.
-  private static let verbs: [Substring] = [
-    "INSERT", "POST", "RPUSH", "LPUSH", "INCR", "INCRBY", "XADD", "APPEND",
-  ]
 
   /// A test's last attempts at a retried request before each of the two duplicate writes that its server made for it.
   let tries: [CapturedMessage]
@@ -78,7 +74,7 @@ struct RepeatedWrite {
 
   /// Whether a request is a write that took effect: it was read and not refused, and any transaction of it committed.
   static func hasWritten(_ request: CapturedMessage, in run: CapturedRun) -> Bool {
-    verbs.contains(request.verb) && run.completion(of: request) != nil
+    request.meaning.effect == .accumulates && run.completion(of: request) != nil
   }
 }
 
@@ -87,8 +83,7 @@ extension CapturedRun {
   func completion(of request: CapturedMessage) -> CapturedMessage? {
     guard request.received != nil, request.reply?.isError != true else { return nil }
     let bounds: [CapturedMessage] = messages(on: capture.flows[request.flow]).filter {
-      $0.isRequest
-        && ($0.beginsTransaction || $0.isCommit || ["ROLLBACK", "DISCARD"].contains($0.verb))
+      $0.meaning.bound != nil
     }
     guard bounds.last(where: { $0.sent <= request.sent })?.beginsTransaction == true else {
       return request
@@ -104,11 +99,6 @@ extension CapturedMessage {
     text.utf8.split { !$0.isDigit }.last.map(Array.init)
   }
 
-  var beginsTransaction: Bool { ["BEGIN", "MULTI"].contains(verb) }
-  var isCommit: Bool { ["COMMIT", "EXEC"].contains(verb) }
-
-  /// The first word of the message's operation, in upper case.
-  fileprivate var verb: Substring {
-    (operation ?? "").uppercased().prefix(while: \.isLetter)
-  }
+  var beginsTransaction: Bool { meaning.bound == .begins }
+  var isCommit: Bool { meaning.bound == .commits }
 }

@@ -51,6 +51,18 @@ struct KafkaDecoder: WireDecoder {
     return cursor.rest.prefix(header.clientLength).allSatisfy { $0 >= 32 }
   }
 
+  /// Sums up a live request by its header; nil unless that has a known API and a client ID.
+  static func summary(startOf request: ArraySlice<UInt8>) -> RequestSummary? {
+    var cursor: ByteCursor = ByteCursor(request.dropFirst(4))
+    guard begins(request), let header = Header(from: &cursor), header.clientLength > 0,
+      let name = KafkaSchema.names[header.key]
+    else { return nil }
+    var summary: RequestSummary = RequestSummary(
+      family: name, meaning: KafkaSchema.meaning(ofAPI: name))
+    summary.verb = name
+    return summary
+  }
+
   mutating func next(from cursor: inout ByteCursor, isRequest: Bool) -> Decoded? {
     guard let size = cursor.bigEndian(4), var body = cursor.take(size).map(ByteCursor.init) else {
       return nil
@@ -80,12 +92,13 @@ struct KafkaDecoder: WireDecoder {
       decoded = Decoded(
         reader.text.isEmpty ? name : "\(name) \(reader.text)",
         as: reader.expectsReply ? role : .oneWay, call: reader.expectsReply ? header.call : nil,
-        operation: name, key: reader.firstName)
+        operation: name, key: reader.firstName,
+        meaning: reader.meaning ?? KafkaSchema.meaning(ofAPI: name))
     } else {
       let success: String = header.key == KafkaSchema.fetch.key ? "no records" : "OK"
       let plain: String = api == nil || !isRead ? "\(size + 4) bytes" : success
       decoded = Decoded(
-        reader.text.isEmpty ? plain : reader.text, as: role, isError: reader.isError,
+        reader.text.isEmpty ? plain : reader.text, as: role, error: reader.error,
         call: header.call)
     }
     decoded.hasUnreadContent = !isRead || reader.hasUnreadRecords

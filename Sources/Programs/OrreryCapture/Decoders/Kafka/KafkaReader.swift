@@ -16,7 +16,10 @@ struct KafkaReader {
   private(set) var text: String = ""
   /// The first topic, group or other name that is shown.
   private(set) var firstName: String?
-  private(set) var isError: Bool = false
+  /// The first error of a reply.
+  private(set) var error: ReplyError?
+  /// What a request does, if its body says more than its API does.
+  private(set) var meaning: RequestMeaning?
   private(set) var expectsReply: Bool = true
   /// Whether some records are compressed, cut short or of an old format.
   private(set) var hasUnreadRecords: Bool = false
@@ -75,6 +78,7 @@ struct KafkaReader {
     case .transactionResult:
       guard let isCommitted = cursor.signed(1).map({ $0 != 0 }) else { return false }
       show(isCommitted ? "commit" : "abort")
+      if !isCommitted { meaning = RequestMeaning(.writesOnce, bound: .rollsBack) }
     case .acks:
       expectsReply = cursor.signed(2) != 0
       if !expectsReply { show("acks=0") }
@@ -137,12 +141,12 @@ struct KafkaReader {
   /// The first error is also put in front of a long text, so that it is not cut off.
   private mutating func show(error code: Int) {
     guard code != 0 else { return }
-    if !isError, text.utf8.count >= Decoded.longest / 2 {
+    if error == nil, text.utf8.count >= Decoded.longest / 2 {
       text = "\(KafkaSchema.error(code)): \(text)"
       shownCount += 1
     }
     show(KafkaSchema.error(code))
-    isError = isError || code != Self.memberIDRequired
+    if code != Self.memberIDRequired { error = error ?? KafkaSchema.replyError(code) }
   }
 
   /// Shows the count and the first values of record batches in format 2; a broker may cut the last batch short.
@@ -151,15 +155,18 @@ struct KafkaReader {
     while let offset = rest.signed(8), let size = rest.signed(4),
       var batch = rest.take(size).map(ByteCursor.init)
     {
-      // The leader epoch, the format and a checksum precede the attributes, and 34 bytes of offsets, times and the
-      // producer's state follow them.
+      // The leader epoch, the format and a checksum precede the attributes, and 20 bytes of offsets and times follow
+      // them. Then come the producer's ID, and 6 bytes of its epoch and sequence number.
       guard batch.take(9)?.dropFirst(4).first == 2, let attributes = batch.bigEndian(2),
-        batch.take(34) != nil, let number = batch.bigEndian(4)
+        batch.take(20) != nil, let producer = batch.signed(8), batch.take(6) != nil,
+        let number = batch.bigEndian(4)
       else {
         hasUnreadRecords = true
         return show("\(records.count) bytes")
       }
       if attributes & Self.compressionMask != 0 { hasUnreadRecords = true }
+      // Only an idempotent producer has an ID, by which a broker recognises a repeated batch.
+      if producer >= 0 { meaning = RequestMeaning(.writesOnce) }
       // A control batch has the marker of a transaction.
       guard attributes & Self.controlFlag == 0 else { continue }
       if count == 0 { show("\(offset)", as: display) }

@@ -60,6 +60,39 @@ enum KafkaSchema {
   /// The APIs whose bodies are read, by their keys.
   static let apis: [Int: API] = Dictionary(uniqueKeysWithValues: all.map { ($0.key, $0) })
 
+  /// The errors that send a client to another broker: NOT_LEADER_OR_FOLLOWER, NOT_COORDINATOR and NOT_CONTROLLER.
+  private static let redirections: [Int] = [6, 16, 41]
+  /// The errors that answer about the data: OFFSET_OUT_OF_RANGE, MESSAGE_TOO_LARGE and TOPIC_ALREADY_EXISTS.
+  private static let verdicts: [Int] = [1, 10, 36]
+
+  /// What the APIs of clients do by their names, unless a request's body says otherwise.
+  private static let meanings: [String: RequestMeaning] = RequestMeaning.table([
+    (
+      .upkeep,
+      "ApiVersions SaslHandshake SaslAuthenticate Heartbeat BrokerHeartbeat ConsumerGroupHeartbeat "
+        + "GetTelemetrySubscriptions PushTelemetry"
+    ),
+    (
+      RequestMeaning(.reads),
+      "Fetch FetchSnapshot Metadata OffsetFetch OffsetForLeaderEpoch FindCoordinator ConsumerGroupDescribe"
+    ),
+    (RequestMeaning(.overwrites), "AddPartitionsToTxn AddOffsetsToTxn DeleteRecords"),
+    (RequestMeaning(.commits), "OffsetCommit TxnOffsetCommit"), (.commit, "EndTxn"),
+    (RequestMeaning(.writesOnce), "CreateTopics DeleteTopics CreatePartitions DeleteGroups"),
+    (RequestMeaning(.accumulates), "Produce"),
+  ])
+
+  static func meaning(ofAPI name: String) -> RequestMeaning {
+    name.hasPrefix("Describe") || name.hasPrefix("List")
+      ? RequestMeaning(.reads) : meanings[name] ?? .unknown
+  }
+
+  static func replyError(_ code: Int) -> ReplyError {
+    let kind: ReplyError.Kind =
+      redirections.contains(code) ? .redirection : verdicts.contains(code) ? .verdict : .failure
+    return ReplyError(errors[code] ?? "Kafka error \(code)", is: kind)
+  }
+
   /// An error code as a message shows it, with its name if that is known.
   static func error(_ code: Int) -> String {
     errors[code].map { "error \(code) \($0)" } ?? "error \(code)"
