@@ -94,9 +94,23 @@ import Text
     #expect(refused > 0 && refused < text.count * 4)
   }
 
-  @Test func `a file in UTF-16 is read`() {
-    let bytes: [UInt8] = [0xff, 0xfe] + "a=1".utf8.flatMap { [$0, 0] }
-    #expect(SourceText(settings: bytes, file: "f").text == "a=1")
+  @Test(
+    arguments: [
+      [0xff, 0xfe, 0x61, 0, 0x3d, 0, 0xe9, 0], [0x61, 0x3d, 0xe9], [0x61, 0x3d, 0xc3, 0xa9],
+    ] as [[UInt8]])
+  func `properties are read in UTF-16, Latin-1 and UTF-8`(bytes: [UInt8]) throws {
+    #expect(try SourceText(settings: bytes, file: "f.properties").text == "a=é")
+  }
+
+  @Test(
+    arguments: [
+      ([0x61, 0x3d, 0xe9], "f.conf", "is not UTF-8 text from here on"),
+      ([0x61, 0, 0x3d, 0], "f.properties", "is binary, or UTF-16 without a byte order mark"),
+    ] as [([UInt8], String, String)])
+  func `another encoding is refused`(bytes: [UInt8], name: String, cause: String) {
+    let error = #expect(throws: ScenarioError.self) { try SourceText(settings: bytes, file: name) }
+    #expect(error?.message == "the file \(cause)")
+    #expect(error?.hint == "save it as UTF-8")
   }
 
   @Test(arguments: [

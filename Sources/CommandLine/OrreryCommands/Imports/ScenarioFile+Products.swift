@@ -35,7 +35,7 @@ extension ScenarioFile {
       let file: String = isBeside ? folder + name : name
       let content: [UInt8] = try settingsFile(at: file, namedBy: value)
       bytes += content
-      let whole: SourceText = SourceText(settings: content, file: file)
+      let whole: SourceText = try SourceText(settings: content, file: file)
       let numbers: [Int] = ignored.filter { $0.origin?.file == file }.map(\.start.line)
       return whole.blanking(lines: numbers)
     }
@@ -47,7 +47,7 @@ extension ScenarioFile {
   static func includedFile(at path: String, by directive: ProductValue) throws(ScenarioError)
     -> SourceText
   {
-    SourceText(settings: try settingsFile(at: path, namedBy: directive), file: path)
+    try SourceText(settings: settingsFile(at: path, namedBy: directive), file: path)
   }
 
   private static func settingsFile(at path: String, namedBy value: ProductValue)

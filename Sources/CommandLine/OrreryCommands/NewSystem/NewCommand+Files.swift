@@ -61,7 +61,7 @@ extension NewCommand {
   private func withCompanions(_ paths: [String]) throws(CommandFailure) -> [SourceText] {
     var files: [SourceText] = []
     for path in paths {
-      guard let file = Self.file(at: path) else {
+      guard let file = try Self.file(at: path) else {
         throw CommandFailure(
           badInput: "\(Program.name) new: cannot read \(path)\n  \(ScenarioFile.settingsFileHint)\n"
         )
@@ -73,13 +73,18 @@ extension NewCommand {
       let missing: [String] = try deployment(of: files).companions.filter {
         !known.contains($0.trimmingPrefix("./"))
       }
-      guard let next = missing.lazy.compactMap(Self.file(at:)).first else { return files }
+      guard let path = missing.first(where: { ScenarioFile.settingsFile(at: $0) != nil }),
+        let next = try Self.file(at: path)
+      else { return files }
       files.insert(next, at: files.count - paths.count)
     }
   }
 
-  private static func file(at path: String) -> SourceText? {
-    ScenarioFile.settingsFile(at: path).map { SourceText(settings: $0, file: path) }
+  private static func file(at path: String) throws(CommandFailure) -> SourceText? {
+    guard let bytes = ScenarioFile.settingsFile(at: path) else { return nil }
+    return try ScenarioFile.translating { () throws(ScenarioError) in
+      try SourceText(settings: bytes, file: path)
+    }
   }
 
   private func deployment(of files: [SourceText]) throws(CommandFailure) -> DeploymentFiles {

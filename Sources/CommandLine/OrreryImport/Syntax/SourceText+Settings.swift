@@ -2,11 +2,16 @@ import OrreryPlatform
 package import Text
 
 extension SourceText {
-  /// Decodes a configuration file in any encoding of Unicode, such as the UTF-16 of PowerShell's files.
-  ///
-  /// Java's properties are in Latin-1, but only their comments and secrets tend to go beyond ASCII.
-  package init(settings bytes: [UInt8], file: String) {
-    self.init((try? FileText.decode(bytes)) ?? String(decoding: bytes, as: UTF8.self), file: file)
+  /// Decodes a configuration file; Java's properties may also be in Latin-1.
+  package init(settings bytes: [UInt8], file: String) throws(ScenarioError) {
+    do throws(ScenarioError) {
+      try self.init(bytes: bytes, file: file)
+    } catch {
+      guard file.lowercased().hasSuffix(".properties"), !FileText.isWide(bytes),
+        let text = String(bytes: bytes, encoding: .isoLatin1)
+      else { throw error }
+      self.init(text, file: file)
+    }
   }
 
   /// Returns a copy of the file in which the lines with the given numbers are empty, so that all other lines keep their
