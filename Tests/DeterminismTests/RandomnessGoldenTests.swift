@@ -1,7 +1,7 @@
 import Determinism
 import Testing
 
-/// What keyed randomness gives, pinned for ever: a change here changes what every seed means.
+/// What keyed randomness gives, the same on every machine; a change here moves every run.
 struct RandomnessGoldenTests {
   /// A key and the bits that belong to it.
   private struct Row {
@@ -54,7 +54,7 @@ struct RandomnessGoldenTests {
   /// Eight draws that every distribution below is pinned on.
   private let draws = (0..<8).map { Randomness(seed: 2026).draw(.message, 3, $0) }
 
-  @Test func `a key has the bits it always had`() {
+  @Test func `a key has its recorded bits`() {
     for row in Self.rows {
       let draw = Randomness(seed: row.seed).draw(row.site, row.subject, row.ordinal)
       #expect(
@@ -63,12 +63,7 @@ struct RandomnessGoldenTests {
     }
   }
 
-  @Test func `every site is pinned`() {
-    #expect(Site.allCases.allSatisfy { site in Self.rows.contains { $0.site == site } })
-    #expect(Site.allCases.map(\.rawValue) == Array(1...10) + [40, 41, 42, 43, 44])
-  }
-
-  @Test func `a purpose has the bits it always had`() {
+  @Test func `a purpose has its recorded bits`() {
     let draw = Randomness(seed: 7).draw(.message, 2, 3)
     for (number, bits) in Self.purposes {
       #expect(draw.purpose(number).bits == bits, "seed 7, purpose \(number)")
@@ -76,7 +71,7 @@ struct RandomnessGoldenTests {
     #expect(draw.purpose(1).purpose(2).bits == 0xDDA6_88C5_35A7_CCEA)
   }
 
-  @Test func `numbers, chances and spans are what they always were`() {
+  @Test func `numbers, chances and spans are as recorded`() {
     #expect(draws.map { $0.below(1_000) } == [488, 752, 558, 30, 922, 500, 221, 606])
     let third = Ratio(1, in: 3)
     #expect(
@@ -86,7 +81,7 @@ struct RandomnessGoldenTests {
         == [-22_159, 504_432, 116_766, -938_829, 845_458, 475, -556_649, 213_565])
   }
 
-  @Test func `shaped spans are what they always were`() {
+  @Test func `shaped spans are as recorded`() {
     #expect(
       draws.map { $0.exponential(mean: .milliseconds(1)).count }
         == [715_555, 284_732, 582_710, 3_487_224, 80_420, 692_672, 1_506_540, 499_586])
@@ -104,7 +99,7 @@ struct RandomnessGoldenTests {
         == [1_547_425, 591_369, 912_214, 1_147_534, 2_886_286, 763_340, 611_547, 613_635])
   }
 
-  @Test func `selections and orders are what they always were`() {
+  @Test func `selections and orders are as recorded`() {
     #expect(draws.map { $0.weighted([1, 0, 3, 4]) } == [2, 3, 3, 0, 3, 3, 2, 3])
     #expect(
       draws.map { $0.element(of: ["a", "b", "c", "d"]) }

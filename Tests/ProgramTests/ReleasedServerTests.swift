@@ -30,18 +30,15 @@ import Testing
     #expect(try report("run lost-write.capsule", in: bench)["verdict"] as? String == "valid")
   }
 
-  @Test func `the seed in the stored results loses a write`() throws {
-    let run = "run power-loss.json5 --seed 0xf332ebe51dc1fa33"
-    let finding = try report(run, in: workbench(of: "9a96c779"))["finding"]
-    #expect((finding as? [String: Any])?["property"] as? String == "linearizable")
-  }
-
-  /// The faults of a preset move with the kernel's revision, so its stored seed is another run.
-  @Test func `the scenario with a preset loses a write within a few runs`() throws {
-    let result = try workbench(of: "ae69bd2b").start(
-      "fuzz store.json5 --seed 2 --runs 8 --jobs 1 --max-failures 1 --allow-scenario --no-story --plain",
-      environment: ["PATH": "/usr/bin:/bin"]
-    ).result()
-    #expect(result.code == 1 && result.output.contains("\tlinearizable\t"), "\(result.output)")
+  /// The stored seeds give other runs today, so this is a campaign.
+  @Test(arguments: [
+    ("9a96c779", "power-loss.json5"), ("ae69bd2b", "store.json5"), ("4f44580c", "store.json5"),
+  ])
+  func `the scenario loses the write that its results know`(release: String, scenario: String)
+    throws
+  {
+    let options = "--seed 2 --runs 20 --jobs 1 --max-failures 1 --baseline servers.jsonl"
+    let last = try report("fuzz \(scenario) \(options)", in: workbench(of: release))
+    #expect(last["kind"] as? String == "since" && last["state"] as? String == "ongoing", "\(last)")
   }
 }

@@ -1,6 +1,6 @@
 /// Where a random draw is made; part of its key, so that no two sites share draws.
 ///
-/// The numbers are part of what a seed means: never reuse or renumber one.
+/// The numbers are part of what a seed means, so changing one moves runs.
 public enum Site: UInt64, Sendable, CaseIterable {
   /// What happens to one message on one link: loss, delay, duplicate, place among ties.
   case message = 1

@@ -1,16 +1,10 @@
 import Foundation
 import Testing
 
-/// The frozen copies of what a released commit shipped and wrote.
+/// The copies of what a released commit shipped and wrote.
+///
+/// A seed repeats its run only within one release, so no test compares a run of today with a stored digest.
 struct Release: Sendable, CustomStringConvertible {
-  /// A run whose digest and verdict must not change.
-  struct Run {
-    let scenario: String
-    let seed: String
-    let digest: String
-    let verdict: String
-  }
-
   static let folder = Workbench.repository.appending(path: "Tests/Released")
   /// The release whose scenarios count `system.servers`.
   static let dc912e9 = Release(description: "dc912e9")
@@ -19,26 +13,10 @@ struct Release: Sendable, CustomStringConvertible {
   static let v9a96c779 = Release(description: "9a96c779")
   static let ae69bd2b = Release(description: "ae69bd2b")
   static let v4f44580c = Release(description: "4f44580c")
-  /// It has stored files and scenarios, but no recorded runs.
   static let v3d23df12 = Release(description: "3d23df12")
 
   /// The commit.
   let description: String
-
-  /// The recorded runs; one that was wrong is as `corrections.txt` says.
-  func runs() throws -> [Run] {
-    let corrections = try Self.rows(of: "corrections.txt").filter { $0[0] == description }
-      .map { Array($0.dropFirst()) }
-    return try Self.rows(of: "\(self).tsv").map { row in
-      let fields = corrections.first { $0[..<2] == row[..<2] } ?? row
-      return Run(scenario: fields[0], seed: fields[1], digest: fields[2], verdict: fields[3])
-    }
-  }
-
-  private static func rows(of file: String) throws -> [[String]] {
-    try String(contentsOf: folder.appending(path: file), encoding: .utf8).split(separator: "\n")
-      .map { $0.split(separator: "\t").map(String.init) }
-  }
 
   /// A workbench with the scenarios of this release in place of today's, and with its stored files.
   func workbench() throws -> Workbench {
@@ -62,5 +40,34 @@ struct Release: Sendable, CustomStringConvertible {
   var storedFiles: [String] {
     let path = Self.folder.appending(path: description).path
     return ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).sorted()
+  }
+}
+
+extension Workbench {
+  /// Expects that a capsule still shows the violation that it keeps, with its own seed or another.
+  func expectBug(_ property: String, in capsule: String) throws {
+    let result = try orrery("replay \(capsule) --no-story --json")
+    let report = try result.record(result.lines.last)
+    let detail = try #require(report["detail"] as? String)
+    #expect(result.code == 1, "\(capsule): \(result.errors)")
+    #expect(report["state"] as? String == "STILL FAILING", "\(capsule): \(detail)")
+    #expect(detail.prefix { !":,".contains($0) } == property, "\(capsule): \(detail)")
+  }
+
+  /// Expects that a campaign of today meets a finding of its baseline again.
+  func expectOngoing(_ signature: String, in campaign: String, baseline: String) throws {
+    let result = try orrery("fuzz \(campaign) --baseline \(baseline) --no-story --json")
+    let record = try #require(
+      try result.lines.map { try result.record($0) }.first {
+        $0["kind"] as? String == "since" && $0["signature"] as? String == signature
+      }, "\(result.errors)")
+    #expect(record["state"] as? String == "ongoing")
+  }
+
+  /// Expects that stored results give a report of a finding.
+  func expectReport(of results: String, showing property: String) throws {
+    let result = try orrery("merge \(results) --output report.html")
+    #expect(result.code == 1, "\(result.errors)")
+    #expect(try read("report.html").contains(property), "\(results)")
   }
 }

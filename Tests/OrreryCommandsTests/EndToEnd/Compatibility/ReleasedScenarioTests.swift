@@ -1,40 +1,49 @@
 import Foundation
+import TestKit
 import Testing
 
-/// The scenarios of each release are read, and a sample runs; `scripts/checks/released-runs` runs all.
+/// The scenarios of each release are read, and a sample runs; an audit runs all.
 @Suite struct ReleasedScenarioTests {
   @Test(
     .needsAllFamilies,
     arguments: [
-      (Release.dc912e9, 57, 57), (Release.b8dfd47, 282, 0), (Release.e9be9229, 701, 0),
-      (Release.v9a96c779, 718, 0), (Release.ae69bd2b, 718, 0), (Release.v4f44580c, 718, 0),
+      (Release.dc912e9, 57, 15), (Release.b8dfd47, 282, 45), (Release.e9be9229, 701, 120),
+      (Release.v9a96c779, 718, 250), (Release.ae69bd2b, 718, 400), (Release.v4f44580c, 718, 500),
+      (Release.v3d23df12, 719, 300),
     ])
-  func `every scenario is read, and has a recorded run`(
-    release: Release, scenarios: Int, warnings: Int
-  ) throws {
-    let list = try release.workbench().orrery("list --plain")
+  func `every scenario is read, and a sample runs`(release: Release, count: Int, step: Int) throws {
+    let workbench = try release.workbench()
+    let list = try workbench.orrery("list --plain")
+    let isLegacy = release.description == Release.dc912e9.description
     #expect(list.code == 0, "\(list.errors)")
-    #expect(list.lines.count == scenarios)
-    #expect(list.errors.split(separator: "\n").count == warnings)
-    let names = list.lines.map { String($0.prefix { $0 != "\t" }) }
-    let recorded = try release.runs().map(\.scenario).filter { !$0.hasPrefix("examples/") }
-    #expect(Set(names) == Set(recorded))
+    #expect(list.errors.split(separator: "\n").count == (isLegacy ? count : 0))
+    try #require(list.lines.count == count)
+    let step = isAuditing ? 1 : step
+    for index in stride(from: step / 2, to: count, by: step) {
+      let name = list.lines[index].prefix { $0 != "\t" }
+      let result = try workbench.orrery("run \(name) --no-story --json")
+      let report = try result.record()
+      #expect(result.code <= 2 && report["events"] as? Int ?? 0 > 0, "\(name): \(result.errors)")
+      if try !workbench.read("Scenarios/\(name).json5").contains("expect:") {
+        #expect(report["finding"] == nil, "\(name)")
+      }
+    }
   }
 
-  @Test(
-    .needsAllFamilies,
-    arguments: [
-      (Release.dc912e9, 15), (Release.b8dfd47, 45), (Release.e9be9229, 120),
-      (Release.v9a96c779, 250),
-      (Release.ae69bd2b, 400), (Release.v4f44580c, 500),
-    ])
-  func `a sample keeps its runs`(release: Release, step: Int) throws {
-    let (workbench, runs) = (try release.workbench(), try release.runs())
-    for run in stride(from: step / 2, to: runs.count, by: step).map({ runs[$0] }) {
-      let report = try workbench.orrery("run \(run.scenario) --seed \(run.seed) --no-story --json")
-        .record()
-      #expect(report["digest"] as? String == run.digest, "\(run)")
-      #expect(report["verdict"] as? String == run.verdict, "\(run)")
+  /// 0.1.0 has these scenarios of the preview in the current spelling.
+  @Test(.needsAllFamilies) func `a legacy file gives the run of its twin in the current spelling`()
+    throws
+  {
+    let (legacy, current) = (try Release.dc912e9.workbench(), try Release.b8dfd47.workbench())
+    for name in [
+      "raft/steady", "fencing/barrier", "fencing/client-crash", "fencing/gc-pause-with-fencing",
+      "fencing/leader-election", "fencing/redlock-clock-jump", "fencing/defects/stale-plan-apply",
+    ] {
+      let digests = try [legacy, current].map { workbench in
+        let report = try workbench.orrery("run \(name)?limits.events=3000 --no-story --json")
+        return try #require(try report.record()["digest"] as? String)
+      }
+      #expect(digests[0] == digests[1], "\(name)")
     }
   }
 
@@ -78,8 +87,11 @@ import Testing
   @Test(.needsAllFamilies)
   func `a run of a legacy file shrinks to a capsule in the current spelling`() throws {
     let workbench = try Release.dc912e9.workbench()
-    let shrunk = try workbench.orrery(
-      "shrink fencing/defects/lock-no-fencing@0x5ff9e986f851b873 --for 300ms --jobs 1")
+    let name = "fencing/defects/lock-no-fencing"
+    let found = try workbench.orrery(
+      "fuzz \(name) --seed 1 --runs 200 --jobs 1 --max-failures 1 --no-story --plain")
+    let seed = try #require(found.output.firstMatch(of: /0x[0-9a-f]+/)).0
+    let shrunk = try workbench.orrery("shrink \(name)@\(seed) --for 300ms --jobs 1")
     try workbench.write(shrunk.output, to: "a.capsule")
     let replay = try workbench.orrery("replay a.capsule --json")
     #expect(try replay.record()["state"] as? String == "STILL FAILING", "\(shrunk.errors)")
@@ -87,12 +99,16 @@ import Testing
   }
 
   @Test func `a study of a legacy file saves the run that the current spelling gives`() throws {
-    let workbench = try Release.dc912e9.workbench()
     let commands = try String(
       contentsOf: Release.folder.appending(path: "b8dfd47/study.txt"), encoding: .utf8)
-    _ = try workbench.orrery("study raft/steady@1", input: commands)
-    let saved = try workbench.orrery("run study.json5 --no-story --json")
-    #expect(try saved.record()["digest"] as? String == "d2b7f0f20f8afa2d")
-    #expect(saved.errors.isEmpty)
+    let digests = try [Release.dc912e9, Release.b8dfd47].map { release in
+      let workbench = try release.workbench()
+      try? FileManager.default.removeItem(at: workbench.folder.appending(path: "study.json5"))
+      _ = try workbench.orrery("study raft/steady@1", input: commands)
+      let saved = try workbench.orrery("run study.json5 --no-story --json")
+      #expect(saved.errors.isEmpty)
+      return try #require(try saved.record()["digest"] as? String)
+    }
+    #expect(digests[0] == digests[1])
   }
 }

@@ -8,40 +8,32 @@ import Testing
 
   init() throws { workbench = try Release.e9be9229.workbench() }
 
-  @Test func `every frozen file has a test here`() {
+  @Test func `every stored file has a test here`() {
     let others = Release.e9be9229.storedFiles.filter { !Self.capsules.contains($0) }
     #expect(Self.capsules.count == 8)
     #expect(others == ["echo.json5", "mine.json5", "part1.jsonl", "part2.jsonl"])
   }
 
-  @Test(.needsAllFamilies) func `capsules repeat their runs and their violations`() throws {
+  @Test(.needsAllFamilies) func `capsules show their bugs`() throws {
     for path in Self.capsules {
-      let text = try workbench.read(path)
-      let digest = try #require(text.firstMatch(of: /digest: "(\w+)"/)).1
-      let property = try #require(text.firstMatch(of: /property: "([\w-]+)"/)).1
-      let report = try workbench.orrery("run \(path) --no-story --json").record()
-      #expect(report["digest"] as? String == String(digest), "\(path)")
-      let finding = report["finding"] as? [String: Any]
-      #expect(finding?["property"] as? String == String(property), "\(path)")
+      let property = try #require(workbench.read(path).firstMatch(of: /property: "([\w-]+)"/)).1
+      try workbench.expectBug(String(property), in: path)
     }
   }
 
-  @Test(.needsAllFamilies) func `its shards merge to the campaign that the scenario gives today`()
-    throws
-  {
-    let summaries = try [
-      "merge part1.jsonl part2.jsonl", "fuzz mine.json5 --seed 1 --runs 12 --no-story",
-    ].map { line in
-      let result = try workbench.orrery("\(line) --json")
-      #expect(result.code == 1, "\(result.errors)")
-      return try result.record(result.lines.last)
-    }
-    for summary in summaries {
-      let findings = try #require(summary["findings"] as? [[String: Any]])
-      #expect(findings.map { $0["signature"] as? String } == ["F-ee87c902"])
-      #expect(summary["runs"] as? Int == 12)
-    }
-    #expect(summaries[0]["digest"] as? String == summaries[1]["digest"] as? String)
+  @Test func `its shards merge to their campaign`() throws {
+    let result = try workbench.orrery("merge part1.jsonl part2.jsonl --json")
+    let summary = try result.record(result.lines.last)
+    let findings = try #require(summary["findings"] as? [[String: Any]])
+    #expect(result.code == 1, "\(result.errors)")
+    #expect(findings.map { $0["signature"] as? String } == ["F-ee87c902"])
+    #expect(summary["runs"] as? Int == 12)
+    try workbench.expectReport(of: "part1.jsonl part2.jsonl", showing: "no-lost-update")
+  }
+
+  @Test(.needsAllFamilies) func `a shard serves as a baseline`() throws {
+    try workbench.expectOngoing(
+      "F-ee87c902", in: "mine.json5 --seed 1 --runs 12", baseline: "part1.jsonl")
   }
 
   @Test func `its scenario of an external program is read`() throws {

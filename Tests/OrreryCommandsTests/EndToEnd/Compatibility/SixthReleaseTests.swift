@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// The files that 3d23df12 stored open with their contents; no test here asks a seed to repeat its run.
+/// The files that 3d23df12 stored open with their contents.
 ///
 /// `ReleasedServerTests` and `test_released_baselines.py` start the programs that these files name.
 @Suite struct SixthReleaseTests {
@@ -52,12 +52,7 @@ import Testing
     .needsAllFamilies,
     arguments: [("lost-record.capsule", "no-data-loss"), ("stale-read.capsule", "linearizable")])
   func `a capsule shows its bug`(path: String, property: String) throws {
-    let result = try workbench.orrery("replay \(path) --no-story --json")
-    let report = try result.record(result.lines.last)
-    let detail = try #require(report["detail"] as? String)
-    #expect(result.code == 1, "\(result.errors)")
-    #expect(report["state"] as? String == "STILL FAILING")
-    #expect(detail.hasPrefix(property))
+    try workbench.expectBug(property, in: path)
   }
 
   @Test func `results give the summary of their campaign`() throws {
@@ -73,6 +68,7 @@ import Testing
       #expect(finding["property"] as? String == campaign.property, "\(campaign.file)")
       #expect(finding["seed"] as? String == campaign.seed, "\(campaign.file)")
       #expect(detail.contains(campaign.detail), "\(campaign.file)")
+      try workbench.expectReport(of: campaign.file, showing: campaign.property)
     }
   }
 
@@ -101,16 +97,10 @@ import Testing
     throws
   {
     let result = try workbench.orrery(
-      "fuzz orders.json5 --seed 2 --runs 10 --jobs 1 --baseline orders.jsonl --fail-on new --no-story --json"
+      "fuzz orders.json5 --seed 2 --runs 30 --jobs 1 --baseline orders.jsonl --fail-on new --no-story --json"
     )
     let found: [String] = try states(in: result)
     #expect(result.code == 0 && found == ["ongoing"], "\(result.errors)")
-  }
-
-  @Test(.needsAllFamilies) func `its bundled scenarios are read`() throws {
-    let list = try workbench.orrery("list --plain")
-    #expect(list.code == 0 && list.errors.isEmpty, "\(list.errors)")
-    #expect(list.lines.count == 719)
   }
 
   @Test func `its scenarios of external programs are read`() throws {

@@ -3,7 +3,7 @@ import Testing
 
 /// The files that 9a96c779 stored mean what they meant to its program; `ReleasedServerTests` runs its servers.
 @Suite struct ThirdReleaseTests {
-  @Test func `every frozen file has a test`() {
+  @Test func `every stored file has a test`() {
     #expect(
       Release.v9a96c779.storedFiles == [
         "driver.py", "kafka.json5", "lost-write.capsule", "power-loss.json5", "producer.properties",
@@ -11,18 +11,20 @@ import Testing
       ])
   }
 
-  /// The released run had eligible leader replicas, which is right only for Kafka 4.1 and later.
-  @Test(
-    .needsAllFamilies, arguments: [("?version=4.1", "82b272d173d59086"), ("", "bfe80abb0535c824")])
-  func `a scenario with Kafka's files repeats its run`(override: String, digest: String) throws {
-    let report = try Release.v9a96c779.workbench()
-      .orrery("run kafka.json5\(override) --seed 1 --no-story --json").record()
-    #expect(report["digest"] as? String == digest)
+  @Test(.needsAllFamilies) func `a scenario with Kafka's files takes their settings, and runs`()
+    throws
+  {
+    let workbench = try Release.v9a96c779.workbench()
+    let settings = try workbench.orrery("list settings kafka.json5 --plain").output
+    #expect(settings.contains(/min\.insync\.replicas\t2\t.*server\.properties/), "\(settings)")
+    #expect(settings.contains(/acks\t1\t.*producer\.properties/), "\(settings)")
+    let report = try workbench.orrery("run kafka.json5 --no-story --json").record()
     #expect(report["verdict"] as? String == "valid")
   }
 
   @Test func `results of real servers give the summary of their campaign`() throws {
-    let result = try Release.v9a96c779.workbench().orrery("merge servers.jsonl --json")
+    let workbench = try Release.v9a96c779.workbench()
+    let result = try workbench.orrery("merge servers.jsonl --json")
     let summary = try result.record(result.lines.last)
     #expect(result.code == 1)
     #expect(summary["digest"] as? String == "5f92a19958da388e")
@@ -30,6 +32,7 @@ import Testing
     let findings = try #require(summary["findings"] as? [[String: Any]])
     #expect(findings.map { $0["signature"] as? String } == ["F-919d1b83"])
     #expect(findings.map { $0["runs"] as? Int } == [2])
+    try workbench.expectReport(of: "servers.jsonl", showing: "linearizable")
   }
 
   @Test func `its examples of external programs are read`() throws {
