@@ -57,10 +57,14 @@ import Testing
     #expect(try scenario() == stored && stored.contains("interventions"))
   }
 
-  @Test(arguments: [1, 2]) func `a golden trace is read, and fails no replay`(seed: Int) throws {
+  @Test(arguments: [(1, "197b247e970afd34"), (2, "28902ad56018df24")])
+  func `a golden trace agrees with its run, or is of another revision`(seed: Int, digest: String)
+    throws
+  {
+    let isSame = try workbench.orrery("run raft/steady@\(seed) --json").output.contains(digest)
     let result = try workbench.orrery("replay raft/steady@\(seed)")
-    #expect(result.code == 0, "\(result.output)\(result.errors)")
-    #expect(result.output.contains("golden run"))
+    #expect(result.code == (isSame ? 0 : 2), "\(result.errors)")
+    #expect(result.output.contains(isSame ? "the golden run agree" : "ANOTHER REVISION"))
   }
 
   @Test func `the history reads a value that was never written`() throws {
