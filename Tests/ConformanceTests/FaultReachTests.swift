@@ -52,6 +52,6 @@ import Text
       let fault = try #require(plan.entries.first).fault
       if fault.behaviour.nodeDown != nil { seen.insert(fault.kind) }
     }
-    #expect(seen == Set(FaultKind.boundedByMaxDown))
+    #expect(seen == Set(FaultKind.allCases.filter { $0.has(.countsAsDown) }))
   }
 }

@@ -22,8 +22,12 @@
         )
       }
 
-      func arm(_ kind: ConnectionFault.Kind = .lostReply, pick: UInt64, request: String? = nil) {
-        let fault = ConnectionFault(kind, peers: nil, port: nil, request: request, pick: pick)
+      func arm(
+        _ kind: ConnectionFault.Kind = .lostReply, pick: UInt64, request: String? = nil,
+        entry: Int = 0
+      ) {
+        let fault = ConnectionFault(
+          kind, entry: entry, peers: nil, port: nil, request: request, pick: pick)
         box.orders.append(Middlebox.Order(fault: fault))
       }
 
@@ -111,6 +115,15 @@
       let data = records.read(finished + request)
       let second = records.write(Self.encrypted(length, 0))
       #expect(!first && data == request && second == isReply)
+    }
+
+    @Test func `a strike names its own fault among two of one kind`() throws {
+      var talk = try Talk()
+      talk.arm(pick: 0, request: "SET", entry: 4)
+      talk.arm(pick: 0, request: "GET", entry: 7)
+      talk.arm(pick: 0, request: "DEL", entry: 9)
+      _ = talk.ask(Array("GET mode\r\n".utf8), reply: "+OK\r\n")
+      #expect(talk.box.strikes.map(\.entry) == [7])
     }
 
     @Test func `an interim answer is no reply`() throws {

@@ -796,6 +796,25 @@ def test_a_fault_that_only_waited_does_not_clear_the_one_that_struck(told):
     assert "the connection-reset at 2000.0 ms, is needed" in text, text
 
 
+# Both faults begin at once on one node, so only the record of the hit tells them apart.
+OVERLAPS = {
+    "lost-reply": ("store", "request", "GET", "SET", 'connect(), time.sleep(2.5), ask("GET", "mode")'),
+    "dns-failure": ("client", "name", "store", "n1", "time.sleep(2.5), connect()"),
+}
+for kind, (node, key, hitting, idle, body) in OVERLAPS.items():
+    for place, values in enumerate([(hitting, idle), (idle, hitting)]):
+        failed_test(f"{kind} {place} of two hits", body, *[fault(kind, node, **{key: value}) for value in values])
+
+
+@pytest.mark.parametrize("kind", OVERLAPS)
+@pytest.mark.parametrize("place", [0, 1])
+def test_of_two_overlapping_faults_of_one_kind_the_one_that_hit_is_named(told, kind, place):
+    story = told(f"{kind} {place} of two hits", False)
+    assert [entry["entry"] for entry in story["faults"]] == [place], prose(story)
+    assert "1 fault that struck nothing" in story["cause"]["text"]
+    assert "is needed, and enough" in told(f"{kind} {place} of two hits")["cause"]["text"]
+
+
 ZEROS = durable("", 'items.append(value), put("log", bytes(8), 8 * len(items))')
 define("the value is written as zeros", {"store": ZEROS}, SET, CRASH, workload="set", rate=4)
 

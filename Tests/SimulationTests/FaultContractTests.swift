@@ -72,6 +72,16 @@ struct FaultContractTests {
   }
 
   @Test(arguments: FaultKind.allCases)
+  func `the traits of a kind agree with its form and with each other`(kind: FaultKind) {
+    #expect(kind.isAimed == (kind.type is any AimedFaultType.Type))
+    #expect(!kind.has(.losesPower) || kind.has(.endsProcesses))
+    #expect(!kind.has(.needsSimulatedNodes) || !kind.needsHosts)
+    #expect(!kind.layer.picksConnections || kind.timing == .atFirstChance && kind.needsHosts)
+    #expect(kind.layer != .links || !(kind.type is any NodeFaultType.Type))
+    #expect(!kind.needsSectors || kind.layer == .disk)
+  }
+
+  @Test(arguments: FaultKind.allCases)
   func `every kind of fault has evidence that reports count`(kind: FaultKind) {
     var evidence = FaultEvidence()
     if kind.needsHosts { evidence.countHostEffects() }

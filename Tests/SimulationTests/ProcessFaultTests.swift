@@ -63,6 +63,27 @@ struct ProcessFaultTests {
     #expect(hits == world.evidence[.aimedPauses], "seed \(seed)")
   }
 
+  @Test(arguments: [Aim.Deed.pause, .crash])
+  func `the hit of an aimed fault names its own entry among two that overlap`(deed: Aim.Deed) throws
+  {
+    let lasts = Nanoseconds.milliseconds(20)
+    let faults: [FaultPlan.Entry] = ["never", "started"].map { mark in
+      let aim = Aim(
+        mark: mark, nodes: [NodeID(1)], probability: .percent(100), deed: deed, lasts: lasts...lasts
+      )
+      let fault: Fault =
+        deed == .pause
+        ? .aimedPause(AimedPauseFault(aim: aim)) : .aimedCrash(AimedCrashFault(aim: aim))
+      return .init(fault, from: 5_000, to: 20_000)
+    }
+    let world = try World(
+      .chatter, faults: faults + [.init(.crash(1), from: 10_500, to: 12_500)], recording: .events
+    ).finished()
+    let strikes = world.recorder.aimedStrikes
+    #expect(strikes.map(\.entry) == [1] && strikes.map(\.node) == [NodeID(1)])
+    #expect(strikes.map { world.recorder.events[$0.event].kind == .aimedCrash } == [deed == .crash])
+  }
+
   @Test func `an aimed crash kills right after the mark, or takes the power`()
     throws
   {

@@ -91,25 +91,32 @@ package enum HostEffect: String, CaseIterable, Sendable {
 /// Something that a fault has done on a node, at once or later.
 package struct HostStrike: Sendable {
   package let effect: HostEffect?
+  /// The index of its fault in the plan; never nil with an effect.
+  package let entry: Int?
   package let node: NodeID
+  /// A sentence of the story without its full stop, such as "n2 gets SIGTERM".
   package let text: String?
 
   /// Without an effect it is only told, and without a text only counted.
-  ///
-  /// The text is a sentence of the story without its full stop, such as "n2 gets SIGTERM".
-  package init(_ effect: HostEffect?, at node: NodeID, text: String?) {
-    (self.effect, self.node, self.text) = (effect, node, text)
+  package init(_ effect: HostEffect?, of entry: Int, at node: NodeID, text: String?) {
+    (self.effect, self.entry, self.node, self.text) = (effect, entry, node, text)
+  }
+
+  /// Creates what is only told, and may follow from several faults.
+  package init(telling text: String, at node: NodeID) {
+    (effect, entry, self.node, self.text) = (nil, nil, node, text)
   }
 }
 
 /// Hosts that faults of processes, connections and names can act on.
 ///
-/// After a stop, a beginning or an end the world fires timer zero of the node, if that has power.
+/// After a stop, a beginning or an end the world fires timer zero of the node, if that has power. An `entry` is the
+/// index of a fault in the plan, which the strikes of that fault give back.
 package protocol StrikableHosts: Hosts {
   /// Asks the programs of a node to stop, and kills them after a grace period.
   ///
   /// `startPrograms` may come before they are gone.
-  func stopGracefully(_ node: NodeID, withinNanoseconds grace: Int64)
+  func stopGracefully(_ node: NodeID, withinNanoseconds grace: Int64, entry: Int)
   /// Whether the programs of a node are still in their grace period.
   func isStopping(_ node: NodeID) -> Bool
   /// Tells that the machine of a node is paused, until its next event.
@@ -117,9 +124,9 @@ package protocol StrikableHosts: Hosts {
   /// Tells the lowest limit that faults put on one direction of a link; nil for none.
   func limit(from: NodeID, to: NodeID, bytesPerSecond: Int64?)
   /// Lets a fault strike, or wait for its chance.
-  func begin(_ fault: HostFault, at node: NodeID)
+  func begin(_ fault: HostFault, at node: NodeID, entry: Int)
   /// Takes back one fault that has begun, whether or not it has struck; the heal does that for all.
-  func end(_ fault: HostFault, at node: NodeID)
+  func end(_ fault: HostFault, at node: NodeID, entry: Int)
   /// Ends the delays of HTTP responses and late requests, which outlast their faults; returns the nodes that had any.
   func releaseResponses() -> [NodeID]
   /// What faults have done since this was asked last: after the calls above, and after a handler with a mark.

@@ -11,8 +11,10 @@ package protocol Hosts: AnyObject, Sendable {
   func losePower(of node: NodeID, seed: UInt64, tears: Bool) -> HostLoss
   /// Puts back the files with which the node began.
   func wipe(_ node: NodeID)
-  /// Says which faults the disk of a node has from now on; the last is nil while syncs succeed.
-  func setDisk(of node: NodeID, isFull: Bool, failureDropsPages: Bool?)
+  /// Says which faults the disk of a node has from now on, by their indices in the plan.
+  ///
+  /// `failureDropsPages` is nil while syncs succeed.
+  func setDisk(of node: NodeID, fullBy: [Int], failingBy: [Int], failureDropsPages: Bool?)
   /// Turns one bit over; returns the name of its file, or nil if there is no data.
   func flipBit(of node: NodeID, at place: UInt64) -> String?
   /// How many calls have failed with ENOSPC and with EIO since this was asked last.

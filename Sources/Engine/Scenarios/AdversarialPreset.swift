@@ -40,7 +40,7 @@ enum AdversarialPreset {
 
   /// The keys of `faults` other than kinds; a scenario that bounds its outages gets no `restart_all`.
   static func keys(beside written: JSON5Value, hasContract: Bool) -> FaultPreset.Members {
-    let canRestart: Bool = [FaultKind.crash, .powerLoss].contains {
+    let canRestart: Bool = FaultKind.fullRestarts.contains {
       written[[$0.rawValue]]?.kind != .boolean(false)
     }
     return [("restart_all", .flag(canRestart && !hasContract && written[["max_down"]] == nil))]

@@ -39,7 +39,7 @@ public struct FaultRequest: Sendable {
     }
     hasLength = length != nil
     // In a row of restarts, `for` is the length of each, so it stays required.
-    let isOpen: Bool = !hasLength && ![.rollingRestart, .rollingUpgrade].contains(kind)
+    let isOpen: Bool = !hasLength && !kind.has(.rolls)
     let whole: JSON5Value = isOpen ? written.setting("for", to: .duration(longest)) : written
     entries = try FaultSection.scripted(
       StrictValue(whole.setting("at", to: .text("0s")), label: "a fault", in: source),

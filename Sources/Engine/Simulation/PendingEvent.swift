@@ -28,8 +28,8 @@ struct PendingEvent: Sendable {
     case heal
     /// An aimed pause ends.
     case pauseEnds
-    /// A process dies that reached a mark, for so long.
-    case aimedCrash(losesPower: Bool, Nanoseconds)
+    /// A process dies that reached a mark, by an entry of the fault plan and for so long.
+    case aimedCrash(losesPower: Bool, entry: Int32, Nanoseconds)
     /// It starts again.
     case aimedRestart
     /// A slow node has worked on the first event of its inbox, if this service is still the last.
@@ -117,7 +117,7 @@ extension PendingEvent.Kind {
     case .pauseEnds: (5, instant.nanosecondsSinceStart)
     case .serviceEnds(let number): (6, number)
     case .clockSync: (7, instant.nanosecondsSinceStart)
-    case .aimedCrash(let losesPower, _): (losesPower ? 9 : 8, instant.nanosecondsSinceStart)
+    case .aimedCrash(let losesPower, _, _): (losesPower ? 9 : 8, instant.nanosecondsSinceStart)
     case .aimedRestart: (10, instant.nanosecondsSinceStart)
     case .deliver, .timer, .journalSynced, .journalFailed, .fileSync:
       preconditionFailure("events of nodes have ties of their own")

@@ -73,7 +73,7 @@ extension Simulator {
   }
 
   mutating func disturbDisk(of node: NodeID, by disturbance: DiskDisturbance) {
-    disks[node].begin(disturbance)
+    disks[node].begin(disturbance, entry: actingEntry)
     nodes[node].journal.sectors?.set(disturbance, isOn: true)
     if let hosts { updateDisk(of: node, in: hosts) }
     let isDamaged = damageDisk(of: node, by: disturbance)
@@ -85,7 +85,7 @@ extension Simulator {
   }
 
   mutating func relieveDisk(of node: NodeID, from disturbance: DiskDisturbance) {
-    disks[node].end(disturbance)
+    disks[node].end(disturbance, entry: actingEntry)
     nodes[node].journal.sectors?.set(disturbance, isOn: false)
     if let hosts { updateDisk(of: node, in: hosts) }
     releaseSync(of: node)

@@ -22,8 +22,8 @@ extension Simulator {
     case .faultEnds(let number): try endFault(number, cause: event.cause)
     case .heal: try heal(event.cause)
     case .pauseEnds: endAimedPause(event)
-    case .aimedCrash(let losesPower, let lasts):
-      beginAimedCrash(event, losesPower: losesPower, lasts: lasts)
+    case .aimedCrash(let losesPower, let entry, let lasts):
+      beginAimedCrash(event, losesPower: losesPower, entry: Int(entry), lasts: lasts)
     case .aimedRestart: try endAimedCrash(event)
     case .clockSync: syncClock(event)
     case .deliver, .timer, .journalSynced, .fileSync, .serviceEnds:
@@ -86,6 +86,7 @@ extension Simulator {
     if isWatched { noteBeginning(of: number) }
     trail.note(fault.kind.rawValue, at: fault.victims.first ?? NodeID(0))
     nodeFaults += fault.victims.map { (fault.kind, $0) }
+    actingEntry = number
     try fault.behaviour.begin(in: &self)
     if now + entry.lasts < configuration.healsAt || plan.asked.contains(number) {
       schedule(.faultEnds(number), for: NodeID(0), at: now + entry.lasts)
@@ -119,6 +120,7 @@ extension Simulator {
       .faultEnds, node: NodeID(0), cause: cause,
       content: .fault(fault, number: number, lasts: entry.lasts))
     activeFaults.removeAll { $0 == number }
+    actingEntry = number
     try fault.behaviour.end(in: &self)
   }
 

@@ -8,13 +8,13 @@ extension Simulator {
   mutating func stop(_ node: NodeID, within grace: Nanoseconds?) {
     guard let grace, let strikable else { return crash(node, losingPower: false) }
     nodes[node].process.downs += 1
-    strikable.stopGracefully(node, withinNanoseconds: grace.count)
+    strikable.stopGracefully(node, withinNanoseconds: grace.count, entry: actingEntry)
     attend(to: node)
   }
 
   mutating func begin(_ fault: HostFault, at node: NodeID) {
-    hostFaults.append((fault, node))
-    strikable?.begin(fault, at: node)
+    hostFaults.append((fault, node, actingEntry))
+    strikable?.begin(fault, at: node, entry: actingEntry)
     // The node that loses the name has a command to run too.
     if case .moveName = fault {
       for other in configuration.cluster.servers where other != node { alert(other) }
@@ -22,15 +22,17 @@ extension Simulator {
     attend(to: node)
   }
 
-  mutating func end(_ fault: HostFault, at node: NodeID) {
-    guard let place = hostFaults.firstIndex(where: { $0 == (fault, node) }) else { return }
-    hostFaults.remove(at: place)
-    strikable?.end(fault, at: node)
+  mutating func endHostFault() { endHostFault(of: actingEntry) }
+
+  private mutating func endHostFault(of entry: Int) {
+    guard let place = hostFaults.firstIndex(where: { $0.entry == entry }) else { return }
+    let (fault, node, _): (HostFault, NodeID, Int) = hostFaults.remove(at: place)
+    strikable?.end(fault, at: node, entry: entry)
     attend(to: node)
   }
 
   mutating func endHostFaults() {
-    for (fault, node) in hostFaults { end(fault, at: node) }
+    for (_, _, entry) in hostFaults { endHostFault(of: entry) }
     for node in strikable?.releaseResponses() ?? [] { alert(node) }
     for limit in network.throttles {
       unthrottle(from: limit.from, to: limit.to, at: limit.bytesPerSecond)

@@ -38,10 +38,14 @@ extension Simulator {
     let errors: (full: Int, failed: Int) = hosts.takeDiskErrors(of: node)
     evidence[.syncsWithoutRoom] += errors.full
     evidence[.syncsFailed] += errors.failed
-    let active: [DiskDisturbance] = disks[node].failures
-    let cache: PageCache? = PageCache.allCases.first { active.contains(.syncError($0)) }
+    let active: [(disturbance: DiskDisturbance, entry: Int)] = disks[node].failures
+    let cache: PageCache? = PageCache.allCases.first { cache in
+      active.contains { $0.disturbance == .syncError(cache) }
+    }
     hosts.setDisk(
-      of: node, isFull: active.contains(.full), failureDropsPages: cache.map { $0 == .dropped })
+      of: node, fullBy: active.filter { $0.disturbance == .full }.map(\.entry),
+      failingBy: active.filter { $0.disturbance != .full }.map(\.entry),
+      failureDropsPages: cache.map { $0 == .dropped })
   }
 
   mutating func flipBit(of node: NodeID, at place: UInt64, in hosts: any Hosts) -> Bool {

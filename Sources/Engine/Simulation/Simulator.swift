@@ -75,7 +75,9 @@ public struct Simulator: Sendable {
   /// The copies of servers that are not in place at the moment.
   var twins: [Twin] = []
   /// What waits for a process to reach a mark.
-  var aims: [Aim] = []
+  var aims: [(aim: Aim, entry: Int)] = []
+  /// The index in the plan of the fault that began or ended last, and so of the one that acts on the world now.
+  var actingEntry: Int = 0
   /// Whether there is a nemesis, and anything left for it to do; checked for every message.
   var isWatched: Bool = false
   var nemesis: Nemesis?
@@ -86,7 +88,7 @@ public struct Simulator: Sendable {
   /// Nil unless their programs can ask for faults.
   var steering: Steering?
   /// What those have been asked to do, and not yet to take back.
-  var hostFaults: [(HostFault, NodeID)] = []
+  var hostFaults: [(fault: HostFault, node: NodeID, entry: Int)] = []
 
   /// Creates the world of a seed; nothing has happened in it yet.
   public init(

@@ -83,6 +83,8 @@ public struct TraceRecorder: Sendable {
   package private(set) var hiddenField: String?
   /// What is wrong with the first journal record that did not read back; only narrated runs look.
   package internal(set) var unreadableRecord: String?
+  /// The hits of faults that wait for a mark: the fault's index in the plan, the victim, and the index in `events`.
+  package private(set) var aimedStrikes: [(entry: Int, node: NodeID, event: Int)] = []
   /// The nodes that claim to lead.
   private var leaders: [NodeID]
 
@@ -123,6 +125,11 @@ public struct TraceRecorder: Sendable {
   @inline(never)
   private mutating func append(_ detail: TraceNote) {
     if !events.isEmpty { events[events.count - 1].details.append(detail) }
+  }
+
+  /// Notes that a fault which waits for a mark has hit a node in the last event.
+  mutating func noteAimedStrike(of entry: Int, at node: NodeID) {
+    if !events.isEmpty { aimedStrikes.append((entry, node, events.count - 1)) }
   }
 
   /// Changes what an earlier event says.

@@ -26,13 +26,11 @@ extension System {
 }
 
 extension Scenario {
-  /// The faults that act on processes and links; the others need the simulated disk, marks or copies.
-  private static let processFaults: [FaultKind] = [
-    .cut, .clog, .crash, .crashLoop, .rollingRestart, .pause, .slowNode,
-  ]
-  private static let clockFaults: [FaultKind] = [
-    .clock, .clockStep, .clockFreeze, .clockSlew, .leapSmear, .timeSyncFailure,
-  ]
+  /// The faults that external programs can have; the others need a disk, marks, copies or a second release.
+  private static let possibleFaults: [FaultKind] = FaultKind.allCases.filter {
+    [.processes, .links, .clock].contains($0.layer) && !$0.needsHosts && !$0.isAimed
+      && !$0.has(.losesPower) && !$0.has(.needsSimulatedNodes) && $0 != .rollingUpgrade
+  }
 
   fileprivate func maelstromSetup() throws(ScenarioError) -> Setup<Cluster> {
     let workload = try WorkloadOptions(of: self)
@@ -78,15 +76,16 @@ extension Scenario {
   private func refuseFaults(beyond options: ProgramOptions) throws(ScenarioError) {
     let place = system.protocolValue
     let kinds = profile.entries.map(\.parameters.kind) + script.entries.map(\.fault.kind)
-    if let kind = kinds.first(where: { !(Self.processFaults + Self.clockFaults).contains($0) }) {
-      let names = Self.processFaults.map(\.rawValue).joined(separator: ", ")
+    if let kind = kinds.first(where: { !Self.possibleFaults.contains($0) }) {
+      let names = Self.possibleFaults.filter { $0.layer != .clock }.map(\.rawValue).joined(
+        separator: ", ")
       throw place.failure(
         "the fault \(kind.rawValue) cannot happen to an external program",
         hint: "use \(names) or a clock fault")
     }
     let victims =
       profile.entries.flatMap(\.victims)
-      + script.entries.filter { ![.cut, .clog].contains($0.fault.kind) }.flatMap(\.fault.victims)
+      + script.entries.filter { $0.fault.kind.layer != .links }.flatMap(\.fault.victims)
     guard !victims.contains(where: cluster.clients.contains) else {
       throw place.failure("faults cannot hit client or service", hint: "name nodes, or server")
     }
@@ -94,7 +93,7 @@ extension Scenario {
       throw place.failure("a run of external programs has no interventions", hint: "use faults")
     }
     let changesClocks =
-      kinds.contains(where: Self.clockFaults.contains) || world.driftMost > 0
+      kinds.contains { $0.layer == .clock } || world.driftMost > 0
       || world.wallOffsetMost > .zero || world.clockSync != nil
     guard changesClocks, let reason = options.realTimeReason else { return }
     throw place.failure("clocks cannot be skewed in real time", hint: reason)

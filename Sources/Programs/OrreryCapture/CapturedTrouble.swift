@@ -1,14 +1,14 @@
 /// One effect that a fault has had on a node, such as a failed call.
 package struct CapturedStrike {
-  /// The name of the counter that proves faults of this kind to have hit; nil for a consequence of an earlier effect.
-  package let effect: String?
+  /// The index of the fault in the plan.
+  package let entry: Int
   package let node: Int
   package let moment: Moment
   /// What happened, as a sentence without its full stop.
   package let text: String?
 
-  package init(_ effect: String?, on node: Int, at moment: Moment, text: String?) {
-    (self.effect, self.node, self.moment, self.text) = (effect, node, moment, text)
+  package init(of entry: Int, on node: Int, at moment: Moment, text: String?) {
+    (self.entry, self.node, self.moment, self.text) = (entry, node, moment, text)
   }
 }
 
@@ -30,8 +30,9 @@ package struct CapturedWaits {
 
 /// When a connection opened and ended, and which faults hit it.
 package struct FlowHistory {
-  /// A fault's effect on the connection; `age` is how long the fault had been active before it hit.
-  package typealias Strike = (effect: String, moment: Moment, age: NanosecondCount, text: String)
+  /// A fault's effect on the connection; `entry` is the fault's index in the plan, and `isDrop` says that nothing
+  /// passes afterwards.
+  package typealias Strike = (entry: Int, moment: Moment, isDrop: Bool, text: String)
 
   package let opened: Moment
   /// Whether the handshake has succeeded for the client, so that its `connect` has.
@@ -47,9 +48,9 @@ extension CapturedFlow {
   /// Records a fault's effect on this connection.
   ///
   /// An effect behind a TLS terminator is recorded for the client's own connection.
-  package func noteStrike(_ effect: String, after age: NanosecondCount, text: String) {
+  package func noteStrike(of entry: Int, isDrop: Bool, text: String) {
     guard let capture else { return }
-    capture.flows[number].history.strikes.append((effect, capture.stamp(), age, text))
+    capture.flows[number].history.strikes.append((entry, capture.stamp(), isDrop, text))
   }
 
   package func noteHandshake() { history.isEstablished = true }

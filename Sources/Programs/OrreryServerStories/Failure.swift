@@ -172,5 +172,5 @@ struct Failure {
 
 extension CapturedFlow {
   /// Whether a fault dropped the connection without telling either end.
-  var isDropped: Bool { history.strikes.contains { $0.effect == "connections-dropped" } }
+  var isDropped: Bool { history.strikes.contains(where: \.isDrop) }
 }

@@ -7,35 +7,8 @@ import Simulation
 
 /// An injected fault in a run of real servers, with the connections, processes, files or clocks that it affected.
 struct Impact {
-  /// The slack in matching a recorded effect on a connection to the fault that caused it.
-  ///
-  /// The effect records how long its fault had been active. A fault may begin this much later than the time computed
-  /// from that, and still match.
-  private static let timingTolerance: Nanoseconds = .microseconds(1)
-
   /// One effect of a fault: when it occurred, on which connection if any, and the sentence that describes it.
   typealias Hit = (moment: Moment, flow: Int?, text: String?)
-
-  /// The kinds of fault that strike single connections, and nothing else.
-  private static let ofConnections: [FaultKind] = [
-    .connectionReset, .connectionDrop, .lostReply, .lateRequest, .httpError, .httpDelay,
-    .httpTruncation,
-  ]
-  /// The kinds of fault that have no effect unless a program runs into them while they last.
-  private static let waiting: [FaultKind] =
-    ofConnections + [
-      .processKill, .deployment, .dnsFailure, .descriptorExhaustion, .connectionLimit,
-      .datagramLoss, .fullDisk, .syncError,
-    ]
-  /// The kinds of fault that end processes.
-  private static let stopping: [FaultKind] = [
-    .crash, .crashLoop, .aimedCrash, .powerLoss, .death, .wipe, .gracefulStop, .processKill,
-    .deployment, .rollingRestart, .rollingUpgrade,
-  ]
-  /// The kinds of fault that change a node's clock.
-  private static let ofClocks: [FaultKind] = [
-    .clock, .clockStep, .clockFreeze, .clockSlew, .leapSmear, .timeSyncFailure,
-  ]
 
   /// The fault's record in the failure report's list of faults: what the simulation injected, with its planned
   /// beginning and end.
@@ -51,19 +24,19 @@ struct Impact {
   var kind: FaultKind { member.fault.kind }
   /// The index of the fault in the fault plan.
   var entry: Int { member.entry }
-  var isOfClock: Bool { Self.ofClocks.contains(kind) }
-  var isOfConnections: Bool { Self.ofConnections.contains(kind) }
+  var isOfClock: Bool { kind.layer == .clock }
+  var isOfConnections: Bool { kind.layer.picksConnections }
   /// Whether the fault acts in an instant, so that its duration is only how long it may wait for an opportunity.
-  var isOfInstant: Bool {
-    isOfConnections || kind.isAimed || kind == .clockStep
-      || [.processKill, .command, .nameMove, .deployment].contains(kind)
-  }
+  var isOfInstant: Bool { kind.isOfInstant }
 
   /// Whether the fault has no effect unless a program runs into it.
-  var waitsForChance: Bool { kind.isAimed || Self.waiting.contains(kind) }
+  var waitsForChance: Bool { kind.waitsForChance }
 
   /// Whether the fault ends processes.
-  var stops: Bool { Self.stopping.contains(kind) }
+  var stops: Bool { kind.has(.endsProcesses) }
+
+  /// Whether the fault can undo writes that were not synced, by a power loss or by dropping the pages of a failed sync.
+  var undoesWrites: Bool { member.fault.losesPower || kind == .syncError }
 
   /// When the fault first took effect.
   ///
@@ -72,7 +45,7 @@ struct Impact {
 
   /// The time from the fault's first effect until it stopped having any.
   var period: ClosedRange<Instant> {
-    let isOver: Bool = isOfInstant && ![.deployment, .command].contains(kind)
+    let isOver: Bool = isOfInstant && !(kind.layer == .processes && kind.has(.hasSequel))
     let end: Instant = isOver ? (hits.last?.moment ?? moment).instant : member.ends
     return moment.instant...max(moment.instant, end)
   }
@@ -107,43 +80,20 @@ struct Impact {
     var all: [Impact] = zip(faults.members, beginnings).map {
       Impact(member: $0, beginning: $1.start, nodes: $0.fault.victims.map(\.denseIndex))
     }
-    let ofFlows = run.capture.flows.flatMap { flow in flow.history.strikes.map { (flow, $0) } }
-    for (flow, strike) in ofFlows.sorted(by: { $0.1.moment < $1.1.moment }) {
-      let since: Instant =
-        .start + Nanoseconds(max(0, strike.moment.time - strike.age)) + Self.timingTolerance
-      let indices: [Int] = all.indices.reversed().filter {
-        all[$0].member.begins <= since
-          && all[$0].accounts(
-            for: strike.effect, at: strike.moment, on: [flow.key.client, flow.key.server])
-      }
-      guard let index = indices.first(where: { all[$0].hits.isEmpty }) ?? indices.first else {
-        continue
-      }
-      all[index].hits.append((strike.moment, flow.number, strike.text))
+    let ofFlows: [(entry: Int, hit: Hit)] = run.capture.flows.flatMap { flow in
+      flow.history.strikes.map { ($0.entry, ($0.moment, flow.number, $0.text)) }
+    }.sorted { $0.hit.moment < $1.hit.moment }
+    let ofNodes: [(entry: Int, hit: Hit)] = run.capture.strikes.map {
+      ($0.entry, ($0.moment, nil, $0.text))
     }
-    for strike in run.capture.strikes {
-      let indices: [Int] = all.indices.filter {
-        !all[$0].isOfConnections
-          && all[$0].accounts(for: strike.effect, at: strike.moment, on: [strike.node])
-      }
-      guard let index = indices.first(where: { all[$0].hits.isEmpty }) ?? indices.last else {
-        continue
-      }
-      all[index].hits.append((strike.moment, nil, strike.text))
+    for index in all.indices {
+      // The node's record of a strike on a connection says less than that of the connection.
+      let strikes: [(entry: Int, hit: Hit)] = all[index].isOfConnections ? ofFlows : ofNodes
+      let entry: Int = all[index].entry
+      all[index].hits = strikes.filter { $0.entry == entry }.map(\.hit)
+      all[index].settle(in: run)
     }
-    for index in all.indices { all[index].settle(in: run) }
     return all.sorted { ($0.moment, $0.entry) < ($1.moment, $1.entry) }
-  }
-
-  /// Whether this fault can have caused a recorded effect, such as `connections-dropped`, that occurred at `moment` on
-  /// one of the nodes in `ends`.
-  private func accounts(for effect: String?, at moment: Moment, on ends: [Int]) -> Bool {
-    guard kind.evidence == effect, member.begins <= moment.instant else { return false }
-    // A moved name is resolved elsewhere and later, and datagrams are lost where they arrive.
-    return kind == .nameMove
-      ? hits.isEmpty
-      : moment.instant <= member.ends
-        && (kind == .datagramLoss || ends.contains(where: nodes.contains))
   }
 
   /// Decides whether the fault had any effect on the programs; call it once all recorded effects have been assigned to
@@ -164,17 +114,16 @@ struct Impact {
     }
   }
 
-  /// Finds the node and moment of a crash or pause that waited for a trigger point, which only the event log records.
+  /// Takes the node and moment of the first crash or pause at a trigger point, which only the event log records.
   private mutating func findAim(in run: CapturedRun) {
-    for event in run.events where member.isActive(at: event.instant) && hits.isEmpty {
-      if event.kind == .aimedCrash, kind == .aimedCrash {
-        (nodes, hits) = ([event.node.denseIndex], [(event.start, nil, event.text)])
-      }
-      for case .stops(let node, let mark) in event.details where kind == .aimedPause {
-        (nodes, hits) = (
-          [node.denseIndex], [(event.end, nil, "\(node) pauses right after \(mark)")]
-        )
-      }
+    guard let strike = run.record.recorder.aimedStrikes.first(where: { $0.entry == entry }) else {
+      return
+    }
+    let event: TraceEvent = run.events[strike.event]
+    nodes = [strike.node.denseIndex]
+    if stops { hits = [(event.start, nil, event.text)] }
+    for case .stops(strike.node, let mark) in event.details where !stops {
+      hits = [(event.end, nil, "\(strike.node) pauses right after \(mark)")]
     }
   }
 }

@@ -170,7 +170,7 @@ extension ServerStory {
     let later: [Impact] = earlier.filter { impact in
       last?.sent ?? end < impact.moment
         && (impact.stops && impact.nodes.contains(where: servers.contains)
-          || [.cut, .nameMove].contains(impact.kind))
+          || impact.kind.layer == .links || impact.kind == .nameMove)
     }
     let direct: [Suspect] = culprits(
       of: clue.requests, because: "it struck a request about \(clue.name)")
@@ -188,7 +188,7 @@ extension ServerStory {
     let losses: [Suspect] = trail.writes.compactMap { node, write, _ in
       guard case .lost(let moment) = write.fate else { return nil }
       return earlier.last {
-        $0.nodes.contains(node) && [.powerLoss, .syncError, .aimedCrash].contains($0.kind)
+        $0.nodes.contains(node) && $0.undoesWrites
           && $0.moment.instant <= moment.instant
       }.map {
         Suspect(
@@ -230,13 +230,12 @@ extension ServerStory {
       \.moment.event)
     let loss: Moment? = lostWrite?.loss
     let taker: Impact? = own.last {
-      [.powerLoss, .syncError].contains($0.kind) && $0.moment.instant <= loss?.instant ?? .start
+      $0.undoesWrites && $0.moment.instant <= loss?.instant ?? .start
     }
     let damage: Impact? =
       taker
       ?? own.last {
-        losses.contains($0.moment.event)
-          || [.fullDisk, .syncError, .bitRot, .wipe].contains($0.kind)
+        losses.contains($0.moment.event) || $0.kind.has(.damagesFiles)
       }
     let isRecovery: Bool = run.record.outcome.finding?.property == "server-recovers"
     let restart: Impact? = isRecovery ? own.last(where: \.stops) : nil

@@ -96,9 +96,10 @@ extension ServerSession: Hosts, LoggingHosts {
     node.damage = "wipe"
   }
 
-  func setDisk(of id: NodeID, isFull: Bool, failureDropsPages: Bool?) {
-    booted(id)?.diskTrouble.noteDisk(isFull: isFull, failureDropsPages: failureDropsPages)
-    booted(id)?.host.setDisk(isFull: isFull, failureDropsPages: failureDropsPages)
+  func setDisk(of id: NodeID, fullBy: [Int], failingBy: [Int], failureDropsPages: Bool?) {
+    booted(id)?.diskTrouble.noteDisk(
+      fullBy: fullBy, failingBy: failingBy, failureDropsPages: failureDropsPages)
+    booted(id)?.host.setDisk(isFull: !fullBy.isEmpty, failureDropsPages: failureDropsPages)
   }
 
   func flipBit(of id: NodeID, at place: UInt64) -> String? {
@@ -111,8 +112,13 @@ extension ServerSession: Hosts, LoggingHosts {
     guard let node = booted(id) else { return (0, 0) }
     let (all, counted) = (node.host.diskErrors, node.countedErrors)
     node.countedErrors = all
-    if all.full > counted.full { capture(FaultKind.fullDisk.evidence, on: id, text: nil) }
-    if all.failed > counted.failed { capture(FaultKind.syncError.evidence, on: id, text: nil) }
+    // The world asks before each change of the disk, so each of these faults would have failed the calls by itself.
+    let (full, failing): ([Int], [Int]) = node.diskTrouble.entries
+    for entry in (all.full > counted.full ? full : [])
+      + (all.failed > counted.failed ? failing : [])
+    {
+      capture(strikeOf: entry, on: id, text: nil)
+    }
     return (all.full - counted.full, all.failed - counted.failed)
   }
 

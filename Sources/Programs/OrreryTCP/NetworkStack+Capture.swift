@@ -44,19 +44,8 @@ extension Connection {
 
 extension Middlebox.Order {
   /// Tells the capture, if there is one, which connection it has struck.
-  func noteStrike(on connection: Connection?, at now: Int64, text: String) {
-    let effect: String =
-      switch fault.kind {
-      case .reset: "connections-reset"
-      case .drop: "connections-dropped"
-      case .lostReply: "replies-lost"
-      case .lateRequest: "requests-held"
-      case .httpError: "http-errors"
-      case .httpDelay: "http-delays"
-      case .httpTruncation: "http-truncations"
-      case .datagramLoss: "datagrams-disturbed"
-      }
-    connection?.dialogue.flow?.noteStrike(effect, after: now - (since ?? now), text: text)
+  func noteStrike(on connection: Connection?, text: String) {
+    connection?.dialogue.flow?.noteStrike(of: fault.entry, isDrop: fault.kind == .drop, text: text)
   }
 }
 #endif

@@ -54,9 +54,15 @@ import Testing
       "candidate takes office with a stale token"
     ),
     (#"{ at: "2s", for: "3s", do: "pause", node: "n2" }"#, "ok"),
+    (
+      #"{ at: "1s", for: "1ms", do: "lost-reply", node: "n1" }"#,
+      "candidate takes office with a stale token"
+    ),
+    (#"{ at: "1s", for: "1ms", do: "clog", group: ["n1"] }"#, "ok"),
   ])
-  func `only a pause excuses taking office with a stale token`(script: String, kind: String) throws
-  {
+  func `only a pause or a delay excuses taking office with a stale token`(
+    script: String, kind: String
+  ) throws {
     let found = try verdict(
       roles: ["leases": 1, "candidate": 2], flaw: "starts-late",
       clients: #"workload: "leader-election", overlap: "5s", every: "2s""#, script: script,

@@ -47,8 +47,8 @@ extension Judgement {
     guard found.occurrence.setting == nil else { return found }
     let faults = world.plan.happening.map(\.entry.fault.kind)
     var found = found
-    found.occurrence.setting =
-      faults.contains(.wipe) ? "the fault wipe" : faults.contains(.death) ? "the fault death" : nil
+    let outside: FaultKind? = faults.first { !$0.isPromised } ?? faults.first(where: \.isPermanent)
+    found.occurrence.setting = outside.map { "the fault \($0)" }
     return found
   }
 

@@ -6,8 +6,7 @@ import Simulation
 enum PresetEvidence {
   private static let name: String = "any fault of the preset"
   /// A change of a clock counts as a hit even if no program looks.
-  private static let disturbing: [FaultKind] =
-    [.cut, .crash, .pause, .fullDisk] + FaultKind.allCases.filter(\.needsHosts)
+  private static let disturbing: [FaultKind] = FaultKind.allCases.filter { $0.layer != .clock }
 
   static func owed(for kinds: [FaultKind]) -> [String] {
     kinds.contains(where: disturbing.contains) ? [name] : kinds.map(\.evidence)

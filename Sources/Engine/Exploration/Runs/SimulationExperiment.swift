@@ -75,7 +75,7 @@ public struct SimulationExperiment: Sendable {
       profile.contract?.kinds.contains($0) ?? true
     }
     if case .production = profile.nemesis { return PresetEvidence.owed(for: kinds) }
-    let restarts: Bool = kinds.contains(.crash) || kinds.contains(.powerLoss)
+    let restarts: Bool = kinds.contains(where: FaultKind.fullRestarts.contains)
     let hasReplicas: Bool = world.cluster.roles.contains {
       $0.name != ClusterShape.clientRole && $0.nodes.count > 1
     }

@@ -12,8 +12,8 @@ struct DiskConditions: Sendable {
   var waitingFileSyncs: [Int] = []
   /// Whether the node refused its damaged journal, after which it never starts again.
   var hasRefused = false
-  /// The active faults that make calls of a real server fail.
-  private(set) var failures: [DiskDisturbance] = []
+  /// The active faults that make calls of a real server fail, with their indices in the plan.
+  private(set) var failures: [(disturbance: DiskDisturbance, entry: Int)] = []
 
   /// How many times as long a sync takes.
   var slowness: Int64 { factors.max() ?? 1 }
@@ -23,25 +23,24 @@ struct DiskConditions: Sendable {
   var isTearing: Bool { tears > 0 }
 
   /// Begins a disturbance that adds up with others.
-  mutating func begin(_ disturbance: DiskDisturbance) {
+  mutating func begin(_ disturbance: DiskDisturbance, entry: Int) {
     switch disturbance {
     case .slow(let factor): factors.append(factor)
     case .stalled: stalls += 1
     case .torn: tears += 1
-    case .full, .syncError: failures.append(disturbance)
+    case .full, .syncError: failures.append((disturbance, entry))
     case .misdirected, .rot, .unreadable: break
     }
   }
 
   /// Takes one back.
-  mutating func end(_ disturbance: DiskDisturbance) {
+  mutating func end(_ disturbance: DiskDisturbance, entry: Int) {
     switch disturbance {
     case .slow(let factor):
       if let place = factors.firstIndex(of: factor) { factors.remove(at: place) }
     case .stalled: stalls = max(0, stalls - 1)
     case .torn: tears = max(0, tears - 1)
-    case .full, .syncError:
-      if let place = failures.firstIndex(of: disturbance) { failures.remove(at: place) }
+    case .full, .syncError: failures.removeAll { $0.entry == entry }
     case .misdirected, .rot, .unreadable: break
     }
   }

@@ -62,6 +62,7 @@ protocol AimedFaultType: FaultType {
 }
 
 extension AimedFaultType {
+  static var timing: FaultTiming { .atMarks }
   static var scripted: [FaultParameter] { drawn + [Aim.target] }
 
   static func draw(_ occasion: FaultOccasion, by draw: Draw) -> [FaultPlan.Entry] {
@@ -81,11 +82,13 @@ extension AimedFaultType {
   /// Who was hit last may still stand still, or be down, when the fault has ended.
   var leavesTraces: Bool { true }
 
+  var losesPower: Bool { aim.deed == .powerLoss }
+
   func begin(in world: inout some FaultTarget) {
     world.arm(aim)
   }
 
   func end(in world: inout some FaultTarget) {
-    world.disarm(aim)
+    world.disarm()
   }
 }

@@ -8,6 +8,8 @@ public struct AimedCrashFault: AimedFaultType {
   static let name = "aimed-crash"
   static let key: UInt64 = 52
   static let evidence = FaultEvidence.Effect.aimedCrashes
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.endsProcesses]
   static let drawn =
     Aim.parameters + [
       FaultParameter("down", as: .span, meaning: "the range of the downtime"),

@@ -8,6 +8,7 @@ public struct AimedPauseFault: AimedFaultType {
   static let name = "aimed-pause"
   static let key: UInt64 = 40
   static let evidence = FaultEvidence.Effect.aimedPauses
+  static let layer: FaultLayer = .processes
   static let drawn =
     Aim.parameters + [
       FaultParameter("pause", as: .span, meaning: "the range of the pause's length")

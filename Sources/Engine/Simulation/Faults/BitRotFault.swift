@@ -5,6 +5,7 @@ public struct BitRotFault: SectorFaultType {
   static let name = "bit-rot"
   static let key: UInt64 = 25
   static let evidence = FaultEvidence.Effect.bitsFlipped
+  static let traits: [FaultTrait] = [.countsAsDown, .damagesFiles]
   static let scripted: [FaultParameter] = [
     .victim,
     .place("any number; it selects one of the bits written so far"),

@@ -10,6 +10,7 @@ public struct ClockFault: NodeFaultType {
   static let name = "clock"
   static let key: UInt64 = 5
   static let evidence = FaultEvidence.Effect.clockChanges
+  static let layer: FaultLayer = .clock
   private static let driftBound: Int64 = 500_000_000
   static let drawn = [
     FaultParameter(

@@ -6,6 +6,8 @@ public struct ClockFreezeFault: NodeFaultType {
   static let name = "clock-freeze"
   static let key: UInt64 = 47
   static let evidence = FaultEvidence.Effect.clockFreezes
+  static let layer: FaultLayer = .clock
+  static let traits: [FaultTrait] = [.delaysReplies]
   private static let both = FaultParameter(
     "both", as: .flag, absence: .standard(.flag(false), "false"),
     meaning: "whether the monotonic clock stops too")

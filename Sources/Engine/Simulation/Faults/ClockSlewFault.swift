@@ -6,6 +6,7 @@ public struct ClockSlewFault: NodeFaultType {
   static let name = "clock-slew"
   static let key: UInt64 = 48
   static let evidence = FaultEvidence.Effect.clockSlews
+  static let layer: FaultLayer = .clock
   static let drawn = [
     FaultParameter(
       "rate_ppb", as: .integer(0...500_000_000),

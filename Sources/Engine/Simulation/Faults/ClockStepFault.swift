@@ -6,6 +6,9 @@ public struct ClockStepFault: NodeFaultType {
   static let name = "clock-step"
   static let key: UInt64 = 46
   static let evidence = FaultEvidence.Effect.clockSteps
+  static let layer: FaultLayer = .clock
+  static let timing: FaultTiming = .atBeginning
+  static let traits: [FaultTrait] = [.masksOtherBugs]
   static let drawn = [
     FaultParameter("step", as: .duration, meaning: "the largest step, in either direction")
   ]

@@ -9,6 +9,8 @@ public struct ClogFault: FaultType {
   static let name = "clog"
   static let key: UInt64 = 6
   static let evidence = FaultEvidence.Effect.messagesClogged
+  static let layer: FaultLayer = .links
+  static let traits: [FaultTrait] = [.blocksWork, .delaysReplies]
   static let drawn = [CutSampler.among]
   static let scripted = [
     FaultParameter("group", as: .nodes, meaning: "the nodes on one side"),

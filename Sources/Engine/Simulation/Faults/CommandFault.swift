@@ -5,6 +5,9 @@ struct CommandFault: HostFaultType {
   static let name: String = "command"
   static let key: UInt64 = 62
   static let evidence: HostEffect = .commandsRun
+  static let layer: FaultLayer = .processes
+  static let timing: FaultTiming = .atBeginning
+  static let traits: [FaultTrait] = [.hasSequel]
   static let keys: [FaultParameter] = [
     FaultParameter(
       "command", as: .names(noun: "word", among: []), meaning: "the program and its arguments")

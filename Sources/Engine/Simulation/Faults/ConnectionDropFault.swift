@@ -5,6 +5,9 @@ struct ConnectionDropFault: HostFaultType {
   static let name: String = "connection-drop"
   static let key: UInt64 = 64
   static let evidence: HostEffect = .connectionsDropped
+  static let layer: FaultLayer = .connections
+  static let timing: FaultTiming = .atFirstChance
+  static let traits: [FaultTrait] = [.delaysReplies, .instantMatters, .masksOtherBugs]
   static let keys: [FaultParameter] = FaultParameter.connections
   static let guide: FaultGuide = FaultGuide(
     summary:

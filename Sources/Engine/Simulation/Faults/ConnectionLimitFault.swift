@@ -6,6 +6,9 @@ struct ConnectionLimitFault: HostFaultType {
   static let name: String = "connection-limit"
   static let key: UInt64 = 83
   static let evidence: HostEffect = .connectionsDenied
+  static let layer: FaultLayer = .traffic
+  static let timing: FaultTiming = .whenMet
+  static let traits: [FaultTrait] = [.blocksWork, .hitsNewConnections]
   static let keys: [FaultParameter] = [
     FaultParameter(
       "port", as: .integer(1...65_535), absence: .none("all"), meaning: "the port that is full"),

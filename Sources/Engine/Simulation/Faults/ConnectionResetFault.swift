@@ -5,6 +5,9 @@ struct ConnectionResetFault: HostFaultType {
   static let name: String = "connection-reset"
   static let key: UInt64 = 63
   static let evidence: HostEffect = .connectionsReset
+  static let layer: FaultLayer = .connections
+  static let timing: FaultTiming = .atFirstChance
+  static let traits: [FaultTrait] = [.instantMatters]
   static let keys: [FaultParameter] = FaultParameter.connections
   static let guide: FaultGuide = FaultGuide(
     summary:

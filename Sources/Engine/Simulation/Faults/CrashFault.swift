@@ -8,6 +8,8 @@ public struct CrashFault: PlainNodeFaultType {
   static let name = "crash"
   static let key: UInt64 = 2
   static let evidence = FaultEvidence.Effect.restarts
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.endsProcesses, .countsAsDown, .instantMatters]
   static let drawn = [FaultScope.parameter]
   static let guide = FaultGuide(
     summary:

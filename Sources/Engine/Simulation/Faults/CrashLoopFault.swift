@@ -8,6 +8,8 @@ public struct CrashLoopFault: FaultType {
   static let name = "crash-loop"
   static let key: UInt64 = 42
   static let evidence = FaultEvidence.Effect.restarts
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.endsProcesses, .countsAsDown]
   static let drawn = [
     FaultParameter("down", as: .span, meaning: "the range of the downtime"),
     FaultParameter(

@@ -42,6 +42,8 @@ public struct CutFault: FaultType {
   static let name = "partition"
   static let key: UInt64 = 1
   static let evidence = FaultEvidence.Effect.messagesCut
+  static let layer: FaultLayer = .links
+  static let traits: [FaultTrait] = [.blocksWork, .delaysReplies, .instantMatters]
   static let guide = FaultGuide(
     summary:
       "Links drop every message: between two groups, around one server, the leader or a zone, "

@@ -6,6 +6,9 @@ struct DatagramLossFault: HostFaultType {
   static let name: String = "datagram-loss"
   static let key: UInt64 = 87
   static let evidence: HostEffect = .datagramsDisturbed
+  static let layer: FaultLayer = .traffic
+  static let timing: FaultTiming = .whenMet
+  static let traits: [FaultTrait] = [.delaysReplies]
   static let keys: [FaultParameter] =
     FaultParameter.connections + [
       FaultParameter(

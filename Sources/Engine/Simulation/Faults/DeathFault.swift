@@ -6,6 +6,8 @@ public struct DeathFault: PlainNodeFaultType {
   /// Drawn before all other kinds: behind them, the budget would hardly ever have room for it.
   static let key: UInt64 = 0
   static let evidence: FaultEvidence.Effect = .powerLosses
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.endsProcesses, .losesPower, .countsAsDown]
   static let isPermanent: Bool = true
   static let guide: FaultGuide = FaultGuide(
     summary: "A server or client fails permanently: it stays down after the faults heal.",

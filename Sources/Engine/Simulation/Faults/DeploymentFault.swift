@@ -6,6 +6,9 @@ struct DeploymentFault: HostFaultType {
   static let name: String = "deployment"
   static let key: UInt64 = 81
   static let evidence: HostEffect = .deployments
+  static let layer: FaultLayer = .processes
+  static let timing: FaultTiming = .atFirstChance
+  static let traits: [FaultTrait] = [.endsProcesses, .hasSequel]
   static let keys: [FaultParameter] = [
     FaultParameter(
       "grace", as: .duration, absence: .standard(.duration(.seconds(30)), "30s"),

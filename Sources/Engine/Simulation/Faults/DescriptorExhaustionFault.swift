@@ -6,6 +6,11 @@ struct DescriptorExhaustionFault: HostFaultType {
   static let name: String = "fd-exhaustion"
   static let key: UInt64 = 82
   static let evidence: HostEffect = .descriptorsDenied
+  static let layer: FaultLayer = .processes
+  static let timing: FaultTiming = .whenMet
+  static let traits: [FaultTrait] = [
+    .blocksWork, .hitsNewConnections, .instantMatters, .masksOtherBugs,
+  ]
   static let keys: [FaultParameter] = []
   static let guide: FaultGuide = FaultGuide(
     summary: "The processes of a node run out of file descriptors, as at RLIMIT_NOFILE.",

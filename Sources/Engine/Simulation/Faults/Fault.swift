@@ -46,10 +46,22 @@ public struct Fault: Sendable {
   public var leavesTraces: Bool { behaviour.leavesTraces }
 
   /// Whether only real servers can have it.
-  package var needsHosts: Bool { kind.needsHosts || behaviour.grace != nil }
+  package var needsHosts: Bool { kind.needsHosts || isGraceful }
+
+  /// Whether it asks programs to stop before it kills them.
+  package var isGraceful: Bool { behaviour.grace != nil }
+
+  /// Whether it takes the power from a machine.
+  package var losesPower: Bool { behaviour.losesPower }
+
+  /// Whether it keeps its victim's programs down while the machine, and so its page cache, lives on.
+  package var stopsOnlyPrograms: Bool { isDowntime && kind.has(.endsProcesses) && !losesPower }
+
+  /// Whether it waits for one chance, and has nothing left to do once it has had it.
+  package var strikesOnce: Bool { behaviour.strikesOnce }
 
   /// Whether its victims stand still while it lasts.
-  public var isPause: Bool { behaviour.isPause }
+  public var isPause: Bool { kind.has(.pauses) }
 
   /// What it does, as a sentence about it without a full stop.
   public func sentence(named name: String) -> String {

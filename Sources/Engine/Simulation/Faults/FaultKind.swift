@@ -42,7 +42,7 @@ public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
   public var scripted: [FaultParameter] { type.scripted }
 
   /// Whether faults of this kind wait for a mark before they strike.
-  public var isAimed: Bool { type is any AimedFaultType.Type }
+  public var isAimed: Bool { timing == .atMarks }
 
   /// The keys of faults under which the name of a mark stands.
   public static let markKeys: [String] = {

@@ -7,7 +7,9 @@ extension FaultProfile {
     let budgets = [maxDown] + (contract.map { [$0.maxDown] } ?? [])
     return entries.flatMap { entry -> [(kind: FaultKind, domain: [NodeID])] in
       let kind = entry.parameters.kind
-      guard kind != .pause, FaultScope(of: entry.parameters.values) == .domain else { return [] }
+      guard kind.has(.countsAsDown), FaultScope(of: entry.parameters.values) == .domain else {
+        return []
+      }
       return domains.filter { domain in
         budgets.contains { cluster.exceeds($0, down: domain.filter(entry.victims.contains)) }
       }.map { (kind, $0) }

@@ -23,22 +23,7 @@ package enum FaultObstacle: String, Codable, Hashable, Sendable, CaseIterable {
 }
 
 extension FaultKind {
-  /// The kinds that restart every server in turn, whatever `victims` says.
-  private static let rolling: [FaultKind] = [.rollingRestart, .rollingUpgrade]
-
-  /// The kinds whose victims count against `max_down`.
-  package static let boundedByMaxDown: [FaultKind] =
-    rolling + [
-      .death, .crash, .powerLoss, .crashLoop, .fullDisk, .syncError, .bitRot, .latentSectorError,
-      .misdirectedWrite, .gracefulStop,
-    ]
-
-  /// Whether it can take a node down.
-  package var takesDown: Bool { (Self.boundedByMaxDown + [.aimedCrash, .wipe]).contains(self) }
-
-  fileprivate var isRolling: Bool { Self.rolling.contains(self) }
-
-  fileprivate var hitsNodes: Bool { type is any NodeFaultType.Type || isAimed || isRolling }
+  fileprivate var hitsNodes: Bool { type is any NodeFaultType.Type || isAimed || has(.rolls) }
 }
 
 extension FaultProfile {
@@ -55,7 +40,7 @@ extension FaultProfile {
     if restartsAll, fullRestart(of: cluster) == entry { return nil }
     let targets = targets(of: entry, touching: role, in: cluster)
     guard !targets.isEmpty else { return .domains }
-    guard FaultKind.boundedByMaxDown.contains(kind) else { return nil }
+    guard kind.has(.countsAsDown) else { return nil }
     let forbids = { (budget: DownBudget) -> Bool in
       // A rolling fault is planned whole or not at all.
       let refused = targets.count { cluster.exceeds(budget, down: $0) }
@@ -74,7 +59,7 @@ extension FaultProfile {
   /// The preset `production` keeps only the steps of a rolling fault that the scenario allows.
   private func rollsAll(_ kind: FaultKind) -> Bool {
     if case .production(let kinds) = nemesis, kinds.contains(kind) { return false }
-    return kind.isRolling
+    return kind.has(.rolls)
   }
 
   /// The sets of nodes that are down together in the occurrences that hit a role.

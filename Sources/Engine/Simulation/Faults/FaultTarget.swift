@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// What a fault can do to a world.
+/// What a fault can do to a world, which knows the entry of the plan that is acting.
 protocol FaultTarget {
   /// Cuts one direction of a link; cuts add up.
   mutating func cut(from: NodeID, to: NodeID)
@@ -28,7 +28,7 @@ protocol FaultTarget {
   /// Hands a fault to the operating system of a node.
   mutating func begin(_ fault: HostFault, at node: NodeID)
   /// Takes it back.
-  mutating func end(_ fault: HostFault, at node: NodeID)
+  mutating func endHostFault()
   /// Limits one direction of a link to some bytes a second; the lowest limit holds.
   mutating func throttle(from: NodeID, to: NodeID, at rate: Int64)
   /// Takes back one limit.
@@ -46,7 +46,7 @@ protocol FaultTarget {
   /// Lets something happen to processes when they reach a mark.
   mutating func arm(_ aim: Aim)
   /// Takes that back; those whom it has hit already are left alone.
-  mutating func disarm(_ aim: Aim)
+  mutating func disarm()
   /// Makes each event of a node take longer, or less long.
   mutating func slow(_ node: NodeID, by span: Nanoseconds)
   /// Empties the journal of a node that is down.

@@ -1,7 +1,7 @@
 import Determinism
 import ProtocolKit
 
-/// A kind of fault, whole in its file: name, parameters, victims, needs, evidence and effect.
+/// A kind of fault, whole in its file: name, parameters, traits, victims, needs, evidence and effect.
 ///
 /// `FaultKind.allCases` lists the types; everything else about a kind stands in its own file.
 protocol FaultType: Hashable, Sendable, CustomStringConvertible {
@@ -15,6 +15,12 @@ protocol FaultType: Hashable, Sendable, CustomStringConvertible {
   static var guide: FaultGuide { get }
   /// What `FaultEvidence` counts that shows that it really hit something.
   static var evidence: Evidence { get }
+  /// What it acts on.
+  static var layer: FaultLayer { get }
+  /// When it has its effect.
+  static var timing: FaultTiming { get }
+  /// The other facts by which code tells kinds apart.
+  static var traits: [FaultTrait] { get }
   /// Whether it does something only to a disk of sectors.
   static var needsSectors: Bool { get }
   /// Whether only real servers can have it.
@@ -50,8 +56,10 @@ protocol FaultType: Hashable, Sendable, CustomStringConvertible {
   var isLasting: Bool { get }
   /// Whether something of it is left when it has ended: a clock that is wrong, records that are gone.
   var leavesTraces: Bool { get }
-  /// Whether its victims stand still while it lasts.
-  var isPause: Bool { get }
+  /// Whether this very fault takes the power from a machine; the parameters of some kinds decide that.
+  var losesPower: Bool { get }
+  /// Whether it waits for one chance, and has nothing left to do once it has had it.
+  var strikesOnce: Bool { get }
   /// How much faster it makes a clock run, in parts per billion.
   var drift: Int64 { get }
   /// What it does, to follow its name in a sentence; nil if the description has to do.
@@ -75,6 +83,8 @@ typealias ScriptedValues = [(name: String, value: ParameterValue)]
 
 /// What holds for most kinds.
 extension FaultType {
+  static var timing: FaultTiming { .throughout }
+  static var traits: [FaultTrait] { [] }
   static var needsSectors: Bool { false }
   static var needsHosts: Bool { false }
   static var usualLength: Nanoseconds? { nil }
@@ -88,7 +98,8 @@ extension FaultType {
   var grace: Nanoseconds? { nil }
   var isLasting: Bool { false }
   var leavesTraces: Bool { isLasting }
-  var isPause: Bool { false }
+  var losesPower: Bool { Self.traits.contains(.losesPower) }
+  var strikesOnce: Bool { Self.timing == .atFirstChance }
   var drift: Int64 { 0 }
   var predicate: String? { nil }
   func obstructs(from sender: NodeID, to recipient: NodeID) -> Bool { false }

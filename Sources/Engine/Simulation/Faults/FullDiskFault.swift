@@ -7,6 +7,11 @@ public struct FullDiskFault: PlainNodeFaultType {
   static let name = "full-disk"
   static let key: UInt64 = 22
   static let evidence = FaultEvidence.Effect.syncsWithoutRoom
+  static let layer: FaultLayer = .disk
+  static let timing: FaultTiming = .whenMet
+  static let traits: [FaultTrait] = [
+    .countsAsDown, .blocksWork, .damagesFiles, .instantMatters, .masksOtherBugs,
+  ]
   static let needsSectors = true
   static let guide = FaultGuide(
     summary:

@@ -6,6 +6,8 @@ struct GracefulStopFault: NodeFaultType {
   static let name: String = "graceful-stop"
   static let key: UInt64 = 60
   static let evidence: HostEffect = .gracefulStops
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.endsProcesses, .countsAsDown, .instantMatters]
   static let needsHosts: Bool = true
   private static let period: FaultParameter = FaultParameter(
     "grace", as: .duration, absence: .standard(.duration(.seconds(10)), "10s"),

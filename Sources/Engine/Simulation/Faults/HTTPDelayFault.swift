@@ -6,6 +6,7 @@ struct HTTPDelayFault: HTTPFaultType {
   static let name: String = "http-delay"
   static let key: UInt64 = 85
   static let evidence: HostEffect = .httpDelays
+  static let traits: [FaultTrait] = [.delaysReplies, .hasSequel]
   static let keys: [FaultParameter] =
     FaultParameter.httpRequests + [
       FaultParameter(

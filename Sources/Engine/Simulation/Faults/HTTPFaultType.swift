@@ -8,6 +8,10 @@ protocol HTTPFaultType: HostFaultType {
 }
 
 extension HTTPFaultType {
+  static var layer: FaultLayer { .http }
+  static var timing: FaultTiming { .atFirstChance }
+
+  var strikesOnce: Bool { share == nil }
   var share: Ratio? { values[optional: "share"] }
 
   var action: HostFault {
@@ -37,11 +41,4 @@ extension FaultParameter {
         "share", as: .ratio, absence: .none("only one request"),
         meaning: "the share of requests that it hits while it lasts, 1 for all"),
     ]
-}
-
-extension Fault {
-  /// Whether it hits only one HTTP request, so that its length is how long it may wait for that.
-  package var hitsOneRequest: Bool {
-    (behaviour as? any HTTPFaultType).map { $0.share == nil } ?? false
-  }
 }

@@ -43,7 +43,7 @@ extension HostFaultType {
 
   func begin(in world: inout some FaultTarget) { world.begin(action, at: node) }
 
-  func end(in world: inout some FaultTarget) { world.end(action, at: node) }
+  func end(in world: inout some FaultTarget) { world.endHostFault() }
 
   var pick: UInt64 { UInt64(values[FaultParameter.pick.name] as Int64) }
 

@@ -5,6 +5,9 @@ struct LateRequestFault: HostFaultType {
   static let name: String = "late-request"
   static let key: UInt64 = 88
   static let evidence: HostEffect = .requestsHeld
+  static let layer: FaultLayer = .requests
+  static let timing: FaultTiming = .atFirstChance
+  static let traits: [FaultTrait] = [.hasSequel]
   static let keys: [FaultParameter] =
     FaultParameter.connections + [
       .text("request", without: "any", meaning: "a text in the request")

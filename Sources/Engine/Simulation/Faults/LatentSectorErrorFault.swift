@@ -5,6 +5,7 @@ public struct LatentSectorErrorFault: SectorFaultType {
   static let name = "latent-sector-error"
   static let key: UInt64 = 26
   static let evidence = FaultEvidence.Effect.sectorsUnreadable
+  static let traits: [FaultTrait] = [.countsAsDown, .damagesFiles, .needsSimulatedNodes]
   static let scripted: [FaultParameter] = [
     .victim,
     .place("any number; it selects one of the sectors written so far"),

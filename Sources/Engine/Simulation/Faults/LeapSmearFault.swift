@@ -6,6 +6,7 @@ public struct LeapSmearFault: NodeFaultType {
   static let name = "leap-smear"
   static let key: UInt64 = 49
   static let evidence = FaultEvidence.Effect.clockSlews
+  static let layer: FaultLayer = .clock
   static let scripted: [FaultParameter] = [
     .victim,
     FaultParameter(

@@ -6,6 +6,9 @@ struct LookupFault: HostFaultType {
   static let name: String = "dns-failure"
   static let key: UInt64 = 67
   static let evidence: HostEffect = .lookupsFailed
+  static let layer: FaultLayer = .names
+  static let timing: FaultTiming = .whenMet
+  static let traits: [FaultTrait] = [.blocksWork, .hitsNewConnections]
   static let keys: [FaultParameter] = [
     .text("name", without: "all names", meaning: "the name that does not resolve"),
     FaultParameter(

@@ -5,6 +5,8 @@ struct LostReplyFault: HostFaultType {
   static let name: String = "lost-reply"
   static let key: UInt64 = 65
   static let evidence: HostEffect = .repliesLost
+  static let layer: FaultLayer = .requests
+  static let timing: FaultTiming = .atFirstChance
   static let keys: [FaultParameter] =
     FaultParameter.connections + [
       .text("request", without: "any", meaning: "a text in the request")

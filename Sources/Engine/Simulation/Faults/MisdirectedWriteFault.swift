@@ -5,6 +5,7 @@ public struct MisdirectedWriteFault: SectorFaultType {
   static let name = "misdirected-write"
   static let key: UInt64 = 27
   static let evidence = FaultEvidence.Effect.sectorsMisdirected
+  static let traits: [FaultTrait] = [.countsAsDown, .damagesFiles, .needsSimulatedNodes]
   static let scripted: [FaultParameter] = [
     .victim,
     .place("any number; it selects the misdirected sector and where it lands"),

@@ -5,6 +5,8 @@ struct NameMoveFault: HostFaultType {
   static let name: String = "name-move"
   static let key: UInt64 = 66
   static let evidence: HostEffect = .movedNamesResolved
+  static let layer: FaultLayer = .names
+  static let timing: FaultTiming = .atBeginning
   static let keys: [FaultParameter] = [
     .text(
       "name", without: "all names that list the victim",

@@ -8,6 +8,8 @@ public struct PauseFault: PlainNodeFaultType {
   static let name = "pause"
   static let key: UInt64 = 4
   static let evidence = FaultEvidence.Effect.eventsPaused
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.pauses, .blocksWork, .instantMatters]
   static let drawn = [FaultScope.parameter]
   static let guide = FaultGuide(
     summary:
@@ -33,8 +35,6 @@ public struct PauseFault: PlainNodeFaultType {
   static func validate(_ draft: FaultDraft) throws(FaultComplaint) {
     try FaultScope.validate(draft, countsAsDown: false)
   }
-
-  var isPause: Bool { true }
 
   var predicate: String? { "pauses \(node)" }
 

@@ -8,6 +8,8 @@ public struct PowerLossFault: PlainNodeFaultType {
   static let name = "power-loss"
   static let key: UInt64 = 3
   static let evidence = FaultEvidence.Effect.recordsLost
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.endsProcesses, .losesPower, .countsAsDown, .masksOtherBugs]
   static let drawn = [FaultScope.parameter]
   static let guide = FaultGuide(
     summary:

@@ -5,6 +5,9 @@ struct ProcessKillFault: HostFaultType {
   static let name: String = "process-kill"
   static let key: UInt64 = 61
   static let evidence: HostEffect = .processesKilled
+  static let layer: FaultLayer = .processes
+  static let timing: FaultTiming = .atFirstChance
+  static let traits: [FaultTrait] = [.endsProcesses, .instantMatters]
   static let keys: [FaultParameter] = [
     .text("process", without: "any", meaning: "a text in the command line of the process"), .pick,
   ]

@@ -6,6 +6,8 @@ struct ProcessPauseFault: HostFaultType {
   static let name: String = "process-pause"
   static let key: UInt64 = 80
   static let evidence: HostEffect = .processPauses
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.pauses, .blocksWork, .instantMatters]
   static let usualLength: Nanoseconds? = nil
   static let keys: [FaultParameter] = []
   static let guide: FaultGuide = FaultGuide(
@@ -22,7 +24,6 @@ struct ProcessPauseFault: HostFaultType {
   var action: HostFault { .pauseProcesses }
   var description: String { "pause of the processes of \(node)" }
   var predicate: String? { "pauses the processes of \(node)" }
-  var isPause: Bool { true }
 }
 
 extension FaultKind {

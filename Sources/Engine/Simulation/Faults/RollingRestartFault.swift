@@ -8,6 +8,8 @@ public struct RollingRestartFault: FaultType {
   static let name = "rolling-restart"
   static let key: UInt64 = 44
   static let evidence = FaultEvidence.Effect.restarts
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.endsProcesses, .countsAsDown, .rolls]
   static let drawn = [FaultPlan.Entry.gap, .rollingGrace]
   static let scripted = [FaultPlan.Entry.steps, FaultPlan.Entry.gap, .rollingGrace]
   static let guide = FaultGuide(

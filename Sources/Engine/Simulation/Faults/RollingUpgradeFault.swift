@@ -8,6 +8,8 @@ public struct RollingUpgradeFault: FaultType {
   static let name = "rolling-upgrade"
   static let key: UInt64 = 45
   static let evidence = FaultEvidence.Effect.releasesInstalled
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.endsProcesses, .countsAsDown, .rolls]
   private static let release = FaultParameter(
     "to", as: .integer(1...1_000), absence: .standard(.integer(2), "2"),
     meaning: "the release to install")

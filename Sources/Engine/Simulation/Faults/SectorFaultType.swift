@@ -12,6 +12,7 @@ protocol SectorFaultType: NodeFaultType {
 }
 
 extension SectorFaultType {
+  static var layer: FaultLayer { .disk }
   static var needsSectors: Bool { true }
 
   /// A node that finds the damage refuses to start, so it counts against `max_down`.

@@ -6,6 +6,8 @@ public struct SlowDiskFault: NodeFaultType {
   static let name = "slow-disk"
   static let key: UInt64 = 20
   static let evidence = FaultEvidence.Effect.syncsSlowed
+  static let layer: FaultLayer = .disk
+  static let traits: [FaultTrait] = [.delaysReplies]
   private static let factorParameter = FaultParameter(
     "factor", as: .integer(2...1_000), absence: .standard(.integer(10), "10"),
     meaning: "the latency multiplier; a random fault draws it between 2 and this")

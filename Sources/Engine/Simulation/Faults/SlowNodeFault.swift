@@ -9,6 +9,8 @@ public struct SlowNodeFault: NodeFaultType {
   static let name = "slow-node"
   static let key: UInt64 = 41
   static let evidence = FaultEvidence.Effect.eventsSlowed
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.delaysReplies]
   static let drawn = [
     FaultParameter(
       "service", as: .span,

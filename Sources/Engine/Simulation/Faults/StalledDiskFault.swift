@@ -5,6 +5,8 @@ public struct StalledDiskFault: PlainNodeFaultType {
   static let name = "stalled-disk"
   static let key: UInt64 = 21
   static let evidence = FaultEvidence.Effect.syncsStalled
+  static let layer: FaultLayer = .disk
+  static let traits: [FaultTrait] = [.blocksWork, .delaysReplies, .instantMatters]
   static let guide = FaultGuide(
     summary:
       "Every fsync of a node's journal hangs until the fault ends.",

@@ -8,6 +8,9 @@ public struct SyncErrorFault: NodeFaultType {
   static let name = "fsync-error"
   static let key: UInt64 = 23
   static let evidence = FaultEvidence.Effect.syncsFailed
+  static let layer: FaultLayer = .disk
+  static let timing: FaultTiming = .whenMet
+  static let traits: [FaultTrait] = [.countsAsDown, .blocksWork, .damagesFiles]
   static let needsSectors = true
   static let drawn = [
     FaultParameter(

@@ -6,6 +6,8 @@ struct ThrottleFault: NodeFaultType {
   static let name: String = "throttle"
   static let key: UInt64 = 68
   static let evidence: HostEffect = .segmentsThrottled
+  static let layer: FaultLayer = .traffic
+  static let traits: [FaultTrait] = [.delaysReplies]
   static let needsHosts: Bool = true
   static let drawn: [FaultParameter] = [
     .peer,

@@ -6,6 +6,7 @@ public struct TimeSyncFailureFault: NodeFaultType {
   static let name = "time-sync-failure"
   static let key: UInt64 = 50
   static let evidence = FaultEvidence.Effect.clockSyncsSpoilt
+  static let layer: FaultLayer = .clock
   static let drawn = [
     FaultParameter(
       "false_by", as: .duration, absence: .none("no source answers"),

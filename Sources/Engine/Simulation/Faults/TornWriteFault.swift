@@ -5,6 +5,7 @@ public struct TornWriteFault: PlainNodeFaultType {
   static let name = "torn-write"
   static let key: UInt64 = 24
   static let evidence = FaultEvidence.Effect.sectorsTorn
+  static let layer: FaultLayer = .disk
   static let needsSectors = true
   static let guide = FaultGuide(
     summary:

@@ -8,6 +8,8 @@ public struct TwinsFault: PlainNodeFaultType {
   static let name = "twins"
   static let key: UInt64 = 51
   static let evidence = FaultEvidence.Effect.messagesToTwins
+  static let layer: FaultLayer = .processes
+  static let traits: [FaultTrait] = [.needsSimulatedNodes]
   static let isPromised = false
   static let guide = FaultGuide(
     summary: """

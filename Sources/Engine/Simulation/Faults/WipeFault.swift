@@ -8,6 +8,8 @@ public struct WipeFault: PlainNodeFaultType {
   static let name = "wipe"
   static let key: UInt64 = 43
   static let evidence = FaultEvidence.Effect.journalsWiped
+  static let layer: FaultLayer = .disk
+  static let traits: [FaultTrait] = [.endsProcesses, .losesPower, .damagesFiles]
   static let isPromised = false
   static let guide = FaultGuide(
     summary: """

@@ -23,6 +23,9 @@ extension FaultKind {
   /// The kinds that an adaptive nemesis places.
   package static let adaptive: [FaultKind] =
     [.cut, .clog, .crash, .powerLoss, .pause, .stalledDisk] + allCases.filter(\.needsHosts)
+
+  /// The kinds by which a nemesis restarts all servers at once, the preferred one first.
+  package static let fullRestarts: [FaultKind] = [.powerLoss, .crash]
 }
 
 extension FaultProfile {
@@ -80,7 +83,7 @@ extension FaultProfile {
     )
     guard contract?.kinds.contains(kind) ?? true else { return false }
     guard kind != .cut else { return (values["shapes"] as [String]).contains { $0 != "zone" } }
-    return kind == .clog
+    return kind.layer == .links
       || FaultScope(of: values) != .domain && entry.victims.contains(where: cluster.isServer)
   }
 
@@ -88,7 +91,7 @@ extension FaultProfile {
 
   /// The fault by which all servers restart at once: a power loss if the profile allows one.
   package func fullRestart(of cluster: ClusterShape) -> Entry? {
-    [FaultKind.powerLoss, .crash].filter { contract?.kinds.contains($0) ?? true }.compactMap(entry)
+    FaultKind.fullRestarts.filter { contract?.kinds.contains($0) ?? true }.compactMap(entry)
       .first { $0.victims.contains(where: cluster.isServer) }
   }
 

@@ -38,9 +38,6 @@ struct FileDamage: Mechanism {
     let indices: [Int]
   }
 
-  /// The kinds of fault that undo or fail file operations.
-  private static let causes: [FaultKind] = [.powerLoss, .aimedCrash, .fullDisk, .syncError]
-
   let story: ServerStory
 
   var links: [Story.Link] {
@@ -79,15 +76,14 @@ struct FileDamage: Mechanism {
   /// The damage that each fault did to the files of a node, in order.
   private func damages(of node: Int) -> [Damage] {
     let all: [Operation] = operations(of: node)
-    let own: [Impact] = story.earlier.filter {
-      $0.nodes.contains(node) && Self.causes.contains($0.kind)
-    }
+    let own: [Impact] = story.earlier.filter { $0.nodes.contains(node) }
     var found: [(index: Int, impact: Impact)] = []
     for (index, operation) in all.enumerated() where !operation.isScratch {
-      guard let (kinds, moment) = operation.harm, moment <= story.end,
+      // No sync would have saved a write from a wipe.
+      guard let (isCause, moment) = operation.harm, moment <= story.end,
         let impact = own.last(where: {
-          kinds.contains($0.kind) && $0.moment.instant <= moment.instant
-        })
+          isCause($0.member.fault) && $0.moment.instant <= moment.instant
+        }), impact.kind != .wipe
       else { continue }
       found.append((index, impact))
     }
@@ -260,12 +256,12 @@ struct FileDamage: Mechanism {
 }
 
 extension CapturedDisk.Operation {
-  /// The kinds of fault that can have failed or undone this operation, and when that happened; nil if it was unharmed.
-  fileprivate var harm: (kinds: [FaultKind], moment: Moment)? {
+  /// Which faults can have failed or undone this operation, and when that happened; nil if it was unharmed.
+  fileprivate var harm: (isCause: (Fault) -> Bool, moment: Moment)? {
     switch kind {
-    case .shortWrite: ([.fullDisk], moment)
-    case .failedSync: ([.syncError], moment)
-    default: loss.map { ([.powerLoss, .aimedCrash], $0.moment) }
+    case .shortWrite: ({ $0.kind == .fullDisk }, moment)
+    case .failedSync: ({ $0.kind == .syncError }, moment)
+    default: loss.map { loss in ({ $0.losesPower }, loss.moment) }
     }
   }
 

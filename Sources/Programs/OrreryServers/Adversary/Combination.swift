@@ -52,7 +52,7 @@ struct Combination: Sendable {
     static let pause: FaultTemplate = .fault(.pause)
 
     var isRestart: Bool {
-      if case .fault(let kind) = self { Targets.restarts.contains(kind) } else { false }
+      if case .fault(let kind) = self { kind.has(.endsProcesses) } else { false }
     }
   }
 

@@ -129,16 +129,18 @@ struct CombinationFaultBuilder {
       !isForced && monitor.killed.contains { $0.id == node && $0.state == .ready }
     let kinds: [FaultKind] =
       switch wanted {
-      case .crash, .powerLoss: isSpared ? [.crash] : [wanted, .crash, .powerLoss]
+      case _ where FaultKind.fullRestarts.contains(wanted):
+        isSpared ? [.crash] : [wanted, .crash, .powerLoss]
       // A disk error needs the power loss that closes its combination.
-      case .syncError, .fullDisk: !isSpared && allows(.powerLoss, at: [node]) ? [wanted] : []
+      case _ where wanted.has(.damagesFiles):
+        !isSpared && allows(.powerLoss, at: [node]) ? [wanted] : []
       default: [wanted]
       }
     let draw: Draw = dice.next()
     guard let fault = kinds.compactMap({ scope.fault($0, at: node, by: draw) }).first else {
       return []
     }
-    if [.crash, .gracefulStop].contains(fault.kind) { monitor.killed.append(cluster[node]) }
+    if fault.stopsOnlyPrograms { monitor.killed.append(cluster[node]) }
     guard fault.kind == .powerLoss, monitor.disks[node.denseIndex]?.canTear == true,
       dice.pick(from: Self.tearsWrite), let tear = scope.fault(.tornWrite, at: node, by: draw)
     else { return [fault] }

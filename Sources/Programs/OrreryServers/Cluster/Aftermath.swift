@@ -13,12 +13,6 @@ final class Aftermath {
   /// Up to this length of an outage TCP retransmits within 26 s, which the usual deadlines cover.
   private static let shortOutage: Nanoseconds = .seconds(50)
   private static let smallestStep: Nanoseconds = .milliseconds(20)
-  /// However long these last, they refuse no series of retries.
-  private static let brief: [FaultKind] = [
-    .clock, .clockStep, .processKill, .command, .connectionReset, .connectionDrop, .lostReply,
-    .lateRequest,
-    .nameMove,
-  ]
 
   /// When the last backoff is over, and the last time that a fast wall clock has shown has come.
   private(set) var end: LocalTime = LocalTime(nanoseconds: 0)
@@ -37,11 +31,18 @@ final class Aftermath {
     }
     outages.removeAll { !state.active.contains($0.entry) }
     for entry in state.active where !outages.contains(where: { $0.entry == entry }) {
-      let kind: FaultKind = state.plan.entries[entry].fault.kind
-      guard !kind.isPermanent, !kind.isAimed, !Self.brief.contains(kind) else { continue }
+      guard Self.isOutage(state.plan.entries[entry].fault) else { continue }
       // Faults that overlap are one outage to a program that retries.
       outages.append((entry, outages.map(\.start).min() ?? state.now))
     }
+  }
+
+  /// Whether a fault can refuse a series of retries until it ends.
+  private static func isOutage(_ fault: Fault) -> Bool {
+    let kind: FaultKind = fault.kind
+    guard kind.layer != .clock else { return kind.has(.delaysReplies) }
+    return kind.timing == .atFirstChance
+      ? !fault.strikesOnce : !kind.isOfInstant && !kind.isPermanent
   }
 
   /// Looks at a node's wall clock; returns how far that has stepped since the last look, if it has.

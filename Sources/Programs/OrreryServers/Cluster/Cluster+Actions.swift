@@ -15,14 +15,18 @@ extension Cluster {
     }
   }
 
-  /// Queues the command of a fault that is one of the role's actions.
-  func queue(_ action: OperatorAction, on node: HostedNode) -> NodeCommand {
+  /// Queues the command of one of the role's actions.
+  ///
+  /// `entry` is the index of its fault in the plan; nil for a repeat after the heal, which is no fault.
+  func queue(_ action: OperatorAction, on node: HostedNode, entry: Int?) -> NodeCommand {
     let command: NodeCommand = node.commands.add(
       action.written, given: action.target.map { [RoleActions.variable(for: $0)] } ?? [],
       hiding: options.plan.secrets
     ) { [unowned self, unowned node] outcome in
       guard case .ended(.exited(code: 0)) = outcome else { return }
-      node.strikes.append(HostStrike(.commandsRun, at: node.id, text: nil))
+      if let entry {
+        node.strikes.append(HostStrike(.commandsRun, of: entry, at: node.id, text: nil))
+      }
       complete(action)
     }
     command.action = action

@@ -48,8 +48,7 @@ extension ServerOptions {
 
   /// Refuses the kinds of fault that these programs cannot have.
   func refuse(_ kinds: [FaultKind], at place: StrictValue) throws(ScenarioError) {
-    let impossible: [FaultKind] = [.twins, .latentSectorError, .misdirectedWrite]
-    if let kind = kinds.first(where: { impossible.contains($0) }) {
+    if let kind = kinds.first(where: { $0.has(.needsSimulatedNodes) }) {
       throw place.failure(
         "the fault \(kind.rawValue) cannot happen to a real server", hint: "remove it")
     }

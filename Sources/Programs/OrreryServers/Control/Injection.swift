@@ -17,11 +17,6 @@ struct Injection {
   static let settling: Nanoseconds = .microseconds(500)
   /// How long a request waits for a command to end, and one for the heal for a fault to get its chance.
   static let patience: Nanoseconds = .seconds(5)
-  /// The kinds that have nothing left to do once they have hit.
-  private static let singleStrikes: [FaultKind] = [
-    .processKill, .command, .connectionReset, .connectionDrop, .lostReply, .lateRequest,
-    .deployment,
-  ]
   /// What shows at once that a fault is in force, although its evidence comes later.
   private static let signs: [FaultEvidence.Effect] = [
     .crashes, .powerLosses, .linksCut, .linksClogged, .pauses,
@@ -39,12 +34,12 @@ struct Injection {
   var caller: Caller?
   /// Those of its entries that happen.
   private var faults: [Fault] = []
+  /// Their indices in the plan.
+  private var entries: [Int] = []
   private var fate: Fate?
   /// What it runs, if it is of the kind `command`.
   private var commands: [NodeCommand] = []
   private(set) var hasHit: Bool = false
-  /// Evidence is counted for the whole run, so the hit may be that of another fault of its kind.
-  private var hasWaitingOrder: Bool = false
   private var holdsResponse: Bool = false
   /// Whether it has ended, or is for ever; nothing waits for it then.
   private(set) var isOver: Bool = false
@@ -54,9 +49,7 @@ struct Injection {
     among nodes: [HostedNode]
   ) {
     (kind, hasLength, begins, self.caller) = (request.kind, request.hasLength, state.now, caller)
-    strikesOnce =
-      Self.singleStrikes.contains(request.kind)
-      || request.entries.contains { $0.fault.hitsOneRequest }
+    strikesOnce = request.kind == .command || request.entries.contains(where: \.fault.strikesOnce)
     ordinals = count..<count + request.entries.count
     let down: [NodeID] = nodes.filter { [.stopped, .finished].contains($0.state) }.map(\.id)
     before = (state.evidence, down, nodes.map(\.diskErrorCount))
@@ -69,7 +62,7 @@ struct Injection {
 
   /// Whether it waits for its one chance, or for the end of a delay, which a heal would cut short.
   var isPoised: Bool {
-    (strikesOnce && fate == .armed && (!hasHit || hasWaitingOrder) || holdsResponse) && !isOver
+    (strikesOnce && fate == .armed && !hasHit || holdsResponse) && !isOver
   }
 
   /// Whether only a heal ends it.
@@ -86,23 +79,19 @@ struct Injection {
     let numbers: [Int] = Array(state.plan.asked[ordinals])
     let happening: [Int] = numbers.filter { !state.plan.omitted.contains($0) }
     if fate == nil {
+      entries = happening
       faults = happening.map { state.aimed[$0] ?? state.plan.entries[$0].fault }
       fate =
         happening.isEmpty
         ? numbers.contains(where: state.leftOut.contains) ? .skipped : .missed("no node leads")
         : firstFate(given: state.evidence)
       hasHit = fate == .struck && kind.takesDown
-      if kind == .command {
-        commands = victims.compactMap { nodes[$0.denseIndex].faults.orders.last?.command }
-      }
+      commands = victims.flatMap { nodes[$0.denseIndex].faults.orders }
+        .filter { happening.contains($0.entry) }.compactMap(\.command)
     }
     observe(state.evidence, among: nodes)
-    hasWaitingOrder = victims.map { nodes[$0.denseIndex] }.contains { node in
-      node.host.hasArmedFault
-        || node.faults.orders.contains { $0.command == nil && !$0.hasStruck }
-    }
     holdsResponse =
-      [.httpDelay, .lateRequest].contains(kind)
+      kind.layer.picksConnections && kind.has(.hasSequel)
       && victims.contains { nodes[$0.denseIndex].host.holdsResponse }
     isOver =
       kind.isPermanent || state.hasHealed
@@ -120,12 +109,16 @@ struct Injection {
     guard kind != .command else { return observeCommands() }
     // A name stays where it has moved, and is looked up later.
     guard !isOver || kind == .nameMove else { return }
+    if strikesOnce {
+      // Evidence is counted for the whole run, and may be that of another fault of its kind.
+      return hasHit = nodes.contains { $0.struckEntries.contains(where: entries.contains) }
+    }
     let count = { [kind] (evidence: FaultEvidence) -> Int in
       evidence.counts.first { $0.name == kind.evidence }?.count ?? 0
     }
     // The world counts these only when the fault ends.
     let hasFailedCall: Bool =
-      [.fullDisk, .syncError].contains(kind)
+      kind.layer == .disk && kind.timing == .whenMet
       && victims.contains { nodes[$0.denseIndex].diskErrorCount > before.diskErrors[$0.denseIndex] }
     hasHit = hasFailedCall || count(evidence) > count(before.evidence)
   }
@@ -143,13 +136,13 @@ struct Injection {
   private var victims: [NodeID] { faults.flatMap(\.victims).distinct }
 
   private func firstFate(given evidence: FaultEvidence) -> Fate {
-    if [.crash, .gracefulStop].contains(kind), victims.allSatisfy(before.down.contains) {
+    if faults.count == 1, faults[0].stopsOnlyPrograms, victims.allSatisfy(before.down.contains) {
       return .missed("no program runs there")
     }
     if kind == .bitRot, evidence[.bitsFlipped] == before.evidence[.bitsFlipped] {
       return .missed("the disk holds no data")
     }
-    if [.gracefulStop, .nameMove].contains(kind) { return .struck }
+    if faults.contains(where: \.isGraceful) || kind == .nameMove { return .struck }
     return Self.signs.contains { evidence[$0] > before.evidence[$0] } ? .struck : .armed
   }
 

@@ -48,24 +48,24 @@ final class ClusterNetwork {
   }
 
   /// Moves a hostname, or each that a node can have; returns a sentence about each.
-  func move(_ name: String?, to wanted: NodeID) -> [String] {
+  func move(_ name: String?, to wanted: NodeID, entry: Int) -> [String] {
     let hostnames: [Hostname] = cluster.options.hostnames
     let places: [Int] = hostnames.indices.filter { place in
       name.map { $0.lowercased() == hostnames[place].name }
         ?? hostnames[place].nodes.contains(wanted)
     }
     guard !places.isEmpty else { return ["no hostname can move to \(wanted)"] }
-    return places.map { move(at: $0, to: wanted) }
+    return places.map { move(at: $0, to: wanted, entry: entry) }
   }
 
-  private func move(at place: Int, to wanted: NodeID) -> String {
+  private func move(at place: Int, to wanted: NodeID, entry: Int) -> String {
     let (hostname, old): (Hostname, NodeID) = (cluster.options.hostnames[place], owners[place])
     let next: Int = ((hostname.nodes.firstIndex(of: old) ?? 0) + 1) % hostname.nodes.count
     let new: NodeID =
       wanted != old && hostname.nodes.contains(wanted) ? wanted : hostname.nodes[next]
     guard new != old else { return "the name \(hostname.name) has no node but \(old)" }
     owners[place] = new
-    for node in cluster.nodes { node.host.move(hostname: place, to: new.denseIndex) }
+    for node in cluster.nodes { node.host.move(hostname: place, to: new.denseIndex, entry: entry) }
     ask(hostname.promote, of: new, for: place)
     ask(hostname.demote, of: old, for: place)
     return "the name \(hostname.name) moves from \(old) to \(new)"

@@ -11,9 +11,9 @@ final class NodePause {
   /// Whether Orrery holds a test program between two tests, which is no fault.
   private(set) var isHeld: Bool = false
   private unowned let node: HostedNode
-  /// The faults `process-pause` that have begun and not ended, and how many of them have yet to strike.
+  /// The faults `process-pause` that have begun and not ended, and the plan's indices of those yet to strike.
   private var orders: Int = 0
-  private var waiting: Int = 0
+  private var waiting: [Int] = []
   private var since: Int64?
 
   init(of node: HostedNode) {
@@ -22,19 +22,26 @@ final class NodePause {
 
   var isInEffect: Bool { since != nil || isOfMachine }
 
-  func begin() { (orders, waiting) = (orders + 1, waiting + 1) }
+  func begin(entry: Int) {
+    orders += 1
+    waiting.append(entry)
+  }
 
-  func end() { (orders, waiting) = (orders - 1, min(waiting, orders - 1)) }
+  func end(entry: Int) {
+    orders -= 1
+    waiting.removeAll { $0 == entry }
+  }
 
   /// Called before each step; true if only the kernel runs in it.
   func holdsProcesses(at now: Int64) -> Bool {
     guard !isHeld else { return true }
     if isOfMachine { (isOfMachine, lastEnd) = (false, now) }
-    if waiting > 0, case let count = node.host.processes.count, count > 0 {
-      (waiting, since) = (0, since ?? now)
+    if let entry = waiting.first, case let count = node.host.processes.count, count > 0 {
+      (waiting, since) = ([], since ?? now)
       node.host.perform(.pause)
       let what: String = count == 1 ? "its process" : "its \(count) processes"
-      node.tell("has \(what) stopped, while its kernel goes on", counting: .processPauses)
+      node.tell(
+        "has \(what) stopped, while its kernel goes on", counting: .processPauses, of: entry)
     }
     guard let start = since, orders == 0 else { return since != nil }
     node.tell("continues after \(ProcessFaults.words(for: now - start))")

@@ -11,8 +11,8 @@ import Text
 final class ProcessFaults {
   /// A graceful stop whose program is not gone yet.
   fileprivate struct Shutdown {
-    /// The grace periods of the stops whose signals are still to be sent.
-    var unsent: [Int64] = []
+    /// The grace periods of the stops whose signals are still to be sent, with their indices in the plan.
+    var unsent: [(grace: Int64, entry: Int?)] = []
     /// When the first signal was sent, and when the program is killed.
     var span: (start: Int64, deadline: Int64)?
     /// The command line of the main process at that time.
@@ -22,6 +22,8 @@ final class ProcessFaults {
   /// A fault that has begun and not ended.
   struct Order {
     let fault: HostFault
+    /// Its index in the plan.
+    let entry: Int
     var hasStruck: Bool = false
     var command: NodeCommand?
   }
@@ -89,9 +91,10 @@ final class ProcessFaults {
       && lastCommand == nil
   }
 
-  func stopGracefully(within grace: Int64) {
+  /// `entry` is nil for a stop that is no fault, and so counts as no evidence.
+  func stopGracefully(within grace: Int64, entry: Int?) {
     shutdown = shutdown ?? Shutdown()
-    shutdown?.unsent.append(node.program.grace?.count ?? grace)
+    shutdown?.unsent.append((node.program.grace?.count ?? grace, entry))
     node.state = .stopped
   }
 
@@ -101,30 +104,30 @@ final class ProcessFaults {
     shutdown?.span = (start + span, deadline + span)
   }
 
-  /// The grace period of a deployment that waits, which thereby has struck.
-  func takeDeployment() -> Int64? {
+  /// The grace period and the index in the plan of a deployment that waits, which thereby has struck.
+  func takeDeployment() -> (grace: Int64, entry: Int)? {
     for (place, order) in orders.enumerated() where !order.hasStruck {
       guard case .deploy(let grace) = order.fault else { continue }
       orders[place].hasStruck = true
-      return grace
+      return (grace, order.entry)
     }
     return nil
   }
 
-  func begin(_ fault: HostFault, command: NodeCommand? = nil) {
-    orders.append(Order(fault: fault, command: command))
+  func begin(_ fault: HostFault, entry: Int, command: NodeCommand? = nil) {
+    orders.append(Order(fault: fault, entry: entry, command: command))
   }
 
   /// False if the fault had not begun.
-  func end(_ fault: HostFault) -> Bool {
-    guard let place = orders.firstIndex(where: { $0.fault == fault }) else { return false }
+  func end(entry: Int) -> Bool {
+    guard let place = orders.firstIndex(where: { $0.entry == entry }) else { return false }
     let order: Order = orders.remove(at: place)
     order.command.map(node.commands.withdraw)
-    if case .killProcess(let text, _) = fault, !order.hasStruck {
+    if case .killProcess(let text, _) = order.fault, !order.hasStruck {
       let wanted: String = text.map { " with \"\($0)\" in its command line" } ?? ""
       node.tell(miss: "had no process\(wanted) to kill")
     }
-    if case .deploy = fault, !order.hasStruck {
+    if case .deploy = order.fault, !order.hasStruck {
       node.tell(miss: "had no ready server to deploy anew")
     }
     return true
@@ -145,14 +148,19 @@ final class ProcessFaults {
       lastCommand?.renew(at: now, ifValidAt: expected)
     }
     guard var shutdown else { return }
-    for grace in shutdown.unsent {
+    for (grace, entry) in shutdown.unsent {
       if shutdown.span == nil { shutdown.main = node.host.processes.first?.commandLine ?? "" }
       shutdown.span = (
         shutdown.span?.start ?? now, min(shutdown.span?.deadline ?? .max, now + grace)
       )
       node.client?.faultWillStrike()
       node.host.send(node.stopSignal)
-      node.tell("gets \(node.stopSignal.rawValue)", counting: .gracefulStops)
+      let words: String = "gets \(node.stopSignal.rawValue)"
+      if let entry {
+        node.tell(words, counting: .gracefulStops, of: entry)
+      } else {
+        node.tell(words)
+      }
     }
     shutdown.unsent = []
     self.shutdown = shutdown
@@ -185,7 +193,7 @@ final class ProcessFaults {
       let name: String =
         "\(victim.isMain ? "main " : "")process \(victim.identifier) "
         + "(\(victim.commandLine.clipped(to: 60)))"
-      node.tell("loses its \(name) to SIGKILL", counting: .processesKilled)
+      node.tell("loses its \(name) to SIGKILL", counting: .processesKilled, of: order.entry)
       orders[place].hasStruck = true
       node.reassessment.disturb()
       lastKill = Cause("the kill of its \(name)", at: now)

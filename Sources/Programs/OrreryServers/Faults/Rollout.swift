@@ -61,7 +61,7 @@ final class Rollout {
 
   private func begin(at now: Int64, in cluster: Cluster) -> Bool {
     guard !node.isClient, node.state == .ready, node.commands.all.isEmpty,
-      let grace = node.faults.takeDeployment()
+      let (grace, entry) = node.faults.takeDeployment()
     else { return false }
     // The new instance may wait for something that the old one holds, such as a lock.
     old = OldInstance(
@@ -71,7 +71,8 @@ final class Rollout {
     node.restartAttempts = RestartAttempts()
     (node.state, node.release) = (.due(at: now), max(node.release, 2))
     let warning: String = node.habits.localState.exists ? ", on the same files" : ""
-    node.tell("starts a new instance beside the old one\(warning)", counting: .deployments)
+    node.tell(
+      "starts a new instance beside the old one\(warning)", counting: .deployments, of: entry)
     return true
   }
 

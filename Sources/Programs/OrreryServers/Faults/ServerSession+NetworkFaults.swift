@@ -5,22 +5,24 @@ import Supervisor
 
 /// The faults of connections, names and bandwidth.
 extension ServerSession {
-  func begin(networkFault fault: HostFault, at node: HostedNode) {
-    if let fault = ConnectionFault(fault) { node.host.begin(fault) }
-    for (peer, fault) in counterparts(of: fault, at: node) { peer.host.begin(fault) }
-    if let fault = NameFault(fault) { node.host.begin(fault) }
+  func begin(networkFault fault: HostFault, at node: HostedNode, entry: Int) {
+    if let fault = ConnectionFault(fault, entry: entry) { node.host.begin(fault) }
+    for (peer, fault) in counterparts(of: fault, at: node, entry: entry) { peer.host.begin(fault) }
+    if let fault = NameFault(fault, entry: entry) { node.host.begin(fault) }
     guard case .moveName(let name) = fault else { return }
-    strikes += network.move(name, to: node.id).map { HostStrike(nil, at: node.id, text: $0) }
+    strikes += network.move(name, to: node.id, entry: entry).map {
+      HostStrike(nil, of: entry, at: node.id, text: $0)
+    }
   }
 
-  func end(networkFault fault: HostFault, at node: HostedNode) {
-    if let fault = ConnectionFault(fault) { node.host.end(fault) }
-    for (peer, fault) in counterparts(of: fault, at: node) { peer.host.end(fault) }
-    if let fault = NameFault(fault) { node.host.end(fault) }
+  func end(networkFault fault: HostFault, at node: HostedNode, entry: Int) {
+    if let fault = ConnectionFault(fault, entry: entry) { node.host.end(fault) }
+    for (peer, fault) in counterparts(of: fault, at: node, entry: entry) { peer.host.end(fault) }
+    if let fault = NameFault(fault, entry: entry) { node.host.end(fault) }
   }
 
   /// Datagrams are lost where they arrive, so the peers lose those that the victim sends.
-  private func counterparts(of fault: HostFault, at node: HostedNode)
+  private func counterparts(of fault: HostFault, at node: HostedNode, entry: Int)
     -> [(HostedNode, ConnectionFault)]
   {
     guard case .loseDatagrams(let which, let loss, let reordering, let duplication) = fault else {
@@ -28,7 +30,7 @@ extension ServerSession {
     }
     let reverse: ConnectionFault = ConnectionFault(
       .datagramLoss(loss: loss, reordering: reordering, duplication: duplication),
-      peers: [node.id.denseIndex], port: which.port, pick: which.pick)
+      entry: entry, peers: [node.id.denseIndex], port: which.port, pick: which.pick)
     return cluster.nodes.filter { $0 !== node && which.peers?.contains($0.id) != false }
       .map { ($0, reverse) }
   }
@@ -67,33 +69,38 @@ extension ServerSession {
         case .newAddress: .movedNamesResolved
         }
       if effect != nil { cluster.episodes?.noteHit() }
-      strikes.append(HostStrike(effect, at: node.id, text: strike.text.isEmpty ? nil : strike.text))
+      strikes.append(
+        HostStrike(
+          effect, of: strike.entry, at: node.id, text: strike.text.isEmpty ? nil : strike.text))
     }
   }
 }
 
 extension ConnectionFault {
-  fileprivate init?(_ fault: HostFault) {
+  fileprivate init?(_ fault: HostFault, entry: Int) {
     switch fault {
-    case .resetConnection(let which): self.init(.reset, of: which, request: nil)
-    case .dropConnection(let which): self.init(.drop, of: which, request: nil)
-    case .loseReply(let which, let request): self.init(.lostReply, of: which, request: request)
-    case .holdRequest(let which, let request): self.init(.lateRequest, of: which, request: request)
+    case .resetConnection(let which): self.init(.reset, entry: entry, of: which, request: nil)
+    case .dropConnection(let which): self.init(.drop, entry: entry, of: which, request: nil)
+    case .loseReply(let which, let request):
+      self.init(.lostReply, entry: entry, of: which, request: request)
+    case .holdRequest(let which, let request):
+      self.init(.lateRequest, entry: entry, of: which, request: request)
     case .pauseProcesses, .deploy, .exhaust: return nil
     case .failHTTP(let which, let request, let share, let failure):
-      self.init(Kind(failure), of: which, request: request, share: share)
+      self.init(Kind(failure), entry: entry, of: which, request: request, share: share)
     case .loseDatagrams(let which, let loss, let reordering, let duplication):
       let kind: Kind = .datagramLoss(loss: loss, reordering: reordering, duplication: duplication)
-      self.init(kind, of: which, request: nil)
+      self.init(kind, entry: entry, of: which, request: nil)
     case .killProcess, .command, .moveName, .failLookups: return nil
     }
   }
 
   private init(
-    _ kind: Kind, of which: HostFault.Connections, request: String?, share: PerMillion? = nil
+    _ kind: Kind, entry: Int, of which: HostFault.Connections, request: String?,
+    share: PerMillion? = nil
   ) {
     self.init(
-      kind, peers: which.peers?.map(\.denseIndex), port: which.port, request: request,
+      kind, entry: entry, peers: which.peers?.map(\.denseIndex), port: which.port, request: request,
       share: share, pick: which.pick)
   }
 }
@@ -110,12 +117,12 @@ extension ConnectionFault.Kind {
 }
 
 extension NameFault {
-  fileprivate init?(_ fault: HostFault) {
+  fileprivate init?(_ fault: HostFault, entry: Int) {
     guard case .failLookups(let name, let error) = fault else { return nil }
     switch error {
-    case .servfail: self.init(name: name, failure: .serverFailure)
-    case .nxdomain: self.init(name: name, failure: .unknownName)
-    case .timeout: self.init(name: name, failure: .timeout)
+    case .servfail: self.init(name: name, failure: .serverFailure, entry: entry)
+    case .nxdomain: self.init(name: name, failure: .unknownName, entry: entry)
+    case .timeout: self.init(name: name, failure: .timeout, entry: entry)
     }
   }
 }

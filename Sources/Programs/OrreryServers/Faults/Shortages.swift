@@ -10,7 +10,7 @@ final class Shortages {
 
   private unowned let node: HostedNode
   /// The faults that have begun and not ended.
-  private var orders: [(resource: HostFault.Resource, hasStruck: Bool)] = []
+  private var orders: [(resource: HostFault.Resource, entry: Int, hasStruck: Bool)] = []
   /// The last life in which a call got no descriptor, and until when that explains an exit.
   private var denial: (life: UInt64, expiry: Int64)?
   private var lastStep: Int64 = 0
@@ -25,14 +25,14 @@ final class Shortages {
     orders.contains { $0.resource == .descriptors } && node.command != HTTPClient.command
   }
 
-  func begin(_ resource: HostFault.Resource) {
-    orders.append((resource, false))
+  func begin(_ resource: HostFault.Resource, entry: Int) {
+    orders.append((resource, entry, false))
     hasToldSpin = false
     apply()
   }
 
-  func end(_ resource: HostFault.Resource) {
-    guard let place = orders.firstIndex(where: { $0.resource == resource }) else { return }
+  func end(entry: Int) {
+    guard let place = orders.firstIndex(where: { $0.entry == entry }) else { return }
     orders.remove(at: place)
     apply()
   }
@@ -55,30 +55,31 @@ final class Shortages {
     if let call = setbacks.deniedCall {
       denial = (node.lives, now + Self.reach)
       node.reassessment.disturb()
-      if strike(where: { $0 == .descriptors }) {
-        node.tell("calls \(call), and gets EMFILE", counting: .descriptorsDenied)
+      if let entry = strike(where: { $0 == .descriptors }) {
+        node.tell("calls \(call), and gets EMFILE", counting: .descriptorsDenied, of: entry)
       }
     }
     if setbacks.spinsOnAccept, !hasToldSpin {
       hasToldSpin = true
       node.tell("spins on accept, which keeps failing with EMFILE")
     }
-    for hit in setbacks.deniedConnections where strike(where: { $0.covers(port: hit.port) }) {
+    for hit in setbacks.deniedConnections {
+      guard let entry = strike(where: { $0.covers(port: hit.port) }) else { continue }
       let verb: String =
         hit.denial == .closed ? "closes" : hit.denial == .refused ? "refuses" : "does not answer"
       let client: String = cluster.name(of: Endpoint(address: hit.client.address, port: 0))
       node.tell(
         "is at its limit, and \(verb) a connection from \(client) to port \(hit.port)",
-        counting: .connectionsDenied)
+        counting: .connectionsDenied, of: entry)
     }
   }
 
-  /// Credits a hit to the latest fault that fits; false unless that is its first.
-  private func strike(where fits: (HostFault.Resource) -> Bool) -> Bool {
+  /// Credits a hit to the latest fault that fits; returns its index in the plan if that is its first.
+  private func strike(where fits: (HostFault.Resource) -> Bool) -> Int? {
     guard let place = orders.lastIndex(where: { fits($0.resource) }), !orders[place].hasStruck
-    else { return false }
+    else { return nil }
     orders[place].hasStruck = true
-    return true
+    return orders[place].entry
   }
 
   /// A test, like a server that is not ready yet, may give up long after the call.

@@ -12,8 +12,9 @@ final class DiskTrouble {
 
   /// Whether either fault has ever reached the node.
   private(set) var hasBegun: Bool = false
+  /// The indices in the plan of the faults that make writes fail, and of those that make syncs fail.
+  private(set) var entries: (full: [Int], failing: [Int]) = ([], [])
   private unowned let node: HostedNode
-  private var isFull: Bool = false
   /// Whether its program may have seen that; one that asks for the free space meets no failed call.
   private var wasFullInThisLife: Bool = false
   private var dropsPages: Bool = false
@@ -28,6 +29,7 @@ final class DiskTrouble {
     self.node = node
   }
 
+  private var isFull: Bool { !entries.full.isEmpty }
   private var hasFailedCall: Bool { node.diskErrorCount > node.errorsAtStart }
 
   var excusesExit: Bool { hasFailedCall || isFull || wasFullInThisLife && node.state.isStarting }
@@ -37,9 +39,9 @@ final class DiskTrouble {
     failedSyncs > failedSyncsAtStart || wasFullInThisLife && node.habits.isOfDataStore
   }
 
-  func noteDisk(isFull: Bool, failureDropsPages: Bool?) {
+  func noteDisk(fullBy: [Int], failingBy: [Int], failureDropsPages: Bool?) {
     countFailedSyncs()
-    (self.isFull, dropsPages) = (isFull, failureDropsPages == true)
+    (entries, dropsPages) = ((fullBy, failingBy), failureDropsPages == true)
     wasFullInThisLife = wasFullInThisLife || isFull
     hasBegun = hasBegun || isFull || failureDropsPages != nil
   }
@@ -84,7 +86,7 @@ final class DiskTrouble {
     else { return time + wait.count }
     node.tell("is restarted, since service has not come back after its disk error")
     node.waive("was restarted, since service stayed away after its disk error")
-    node.faults.stopGracefully(within: Self.grace.count)
+    node.faults.stopGracefully(within: Self.grace.count, entry: nil)
     node.state = .due(at: time)
     return nil
   }

@@ -84,6 +84,8 @@ final class HostedNode {
   var earlyStart: String?
   /// What faults have done to it that the world has not heard of yet.
   var strikes: [HostStrike] = []
+  /// The indices in the plan of the faults that have had an effect here.
+  var struckEntries: [Int] = []
   /// Sentences about how its processes have ended, which the story has not told yet.
   var endings: [String] = []
   /// Nil for a server; the run's `ClientGroup` owns it.
@@ -207,9 +209,14 @@ final class HostedNode {
     if !waivers.contains(predicate) { waivers.append(predicate) }
   }
 
-  /// Adds a sentence about this node to the story, and counts an effect.
-  func tell(_ predicate: String, counting effect: HostEffect? = nil) {
-    strikes.append(HostStrike(effect, at: id, text: "\(id) \(predicate)"))
+  /// Adds a sentence about this node to the story.
+  func tell(_ predicate: String) {
+    strikes.append(HostStrike(telling: "\(id) \(predicate)", at: id))
+  }
+
+  /// Adds a sentence about this node to the story, as an effect of the fault at an index of the plan.
+  func tell(_ predicate: String, counting effect: HostEffect, of entry: Int) {
+    strikes.append(HostStrike(effect, of: entry, at: id, text: "\(id) \(predicate)"))
   }
 
   /// Adds a sentence which says that a fault found nothing to act on at this node.

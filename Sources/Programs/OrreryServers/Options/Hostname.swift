@@ -94,7 +94,7 @@ extension ServerOptions {
 
   /// Why a fault of names can never strike, given its key `name`; nil for any other fault.
   func complaint(about kind: FaultKind, name: String?) -> (message: String, hint: String)? {
-    guard kind == .nameMove || kind == .dnsFailure else { return nil }
+    guard kind.layer == .names else { return nil }
     guard kind != .nameMove || !hostnames.isEmpty else {
       let example: String = "{ primary: { nodes: \"\(cluster.roles[0].name)\" } }"
       return ("name-move has no name to move", "add hostnames: \(example) to system.options")

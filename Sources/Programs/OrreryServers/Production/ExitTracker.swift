@@ -29,8 +29,8 @@ struct ExitTracker {
 
   /// Lowers the intensity of a kind for each exit that was blamed on it; all kinds that restart a node count as one.
   func damped(_ intensity: UInt64, of kind: FaultKind) -> UInt64 {
-    let isRestart: Bool = Targets.restarts.contains(kind)
-    let exits: Int = fatal.count { $0 == kind || isRestart && Targets.restarts.contains($0) }
+    let isRestart: Bool = kind.has(.endsProcesses)
+    let exits: Int = fatal.count { $0 == kind || isRestart && $0.has(.endsProcesses) }
     return intensity >> (Self.dampingShift * exits)
   }
 
@@ -53,7 +53,7 @@ struct ExitTracker {
     guard isLooping else { return [] }
     let ended: [Int] = placed.filter { _, entry in
       entry.begins < now && now + Placement.delay < entry.begins + entry.lasts
-        && (Targets.blocking + [.crash, .powerLoss, .gracefulStop]).contains(entry.fault.kind)
+        && entry.fault.holdsUpWork
     }.map(\.number)
     placed.removeAll { ended.contains($0.number) }
     return ended

@@ -9,12 +9,10 @@ import Simulation
 /// many faults as the first, and a rerun can leave out the faults of other tests. Only the thread of its run calls it.
 final class PerTestNemesis: FaultPlacer, @unchecked Sendable {
   /// The kinds whose effect fits into one test; those of clocks and disks would reach far beyond it.
-  private static let kinds: [FaultKind] =
-    TestEpisodes.waitingKinds + [
-      .crash, .powerLoss, .gracefulStop, .processKill, .processPause, .cut,
-    ]
-  /// The kinds after which a peer without a timeout waits for ever, which ends the run.
-  private static let silent: [FaultKind] = [.connectionDrop, .powerLoss]
+  private static let kinds: [FaultKind] = [
+    .httpError, .httpDelay, .httpTruncation, .lostReply, .connectionReset, .connectionDrop,
+    .crash, .powerLoss, .gracefulStop, .processKill, .processPause, .cut,
+  ]
   /// One run in so many has the silent kinds, and one in so many has restarts; the latter cure what is stuck.
   private static let (silenceOdds, restartOdds): (UInt64, UInt64) = (4, 2)
   /// The position of a fault is drawn from a multiple of the mean activity, so that long tests are hit near their ends.
@@ -105,7 +103,7 @@ final class PerTestNemesis: FaultPlacer, @unchecked Sendable {
       draw.purpose(1).below(Self.restartOdds) == 0
       && dice.next().below(testCount) < Self.mostRestartingTests
     let choices: [(kind: FaultKind, node: HostedNode)] = Self.kinds
-      .filter { mayRestart || !Targets.restarts.contains($0) }
+      .filter { mayRestart || !$0.has(.endsProcesses) }
       .flatMap { kind in nodes.filter { !$0.isClient }.map { (kind, $0) } }
     guard
       let index = dice.next().weighted(choices.map { weight(of: $0.kind, at: $0.node, for: point) })
@@ -116,7 +114,7 @@ final class PerTestNemesis: FaultPlacer, @unchecked Sendable {
     var builder: ProductionFaultBuilder = ProductionFaultBuilder(targets: targets, dice: dice)
     builder.request = point.request?.verb
     let longest: Nanoseconds =
-      TestEpisodes.waitingKinds.contains(kind) ? Self.longest.waiting : Self.longest.outage
+      kind.layer.picksConnections ? Self.longest.waiting : Self.longest.outage
     return builder.entries(of: kind, at: node, on: point.link, from: begins).first.map {
       let lasts: Nanoseconds =
         causesTakeover(kind, at: node)
@@ -142,21 +140,22 @@ final class PerTestNemesis: FaultPlacer, @unchecked Sendable {
     return perHour * (kind == .lostReply && point.isChange ? Self.lostChangeFactor : 1)
       * (causesTakeover(kind, at: node) ? Self.takeoverFactor : 1)
       * targets.weight(of: kind, at: node)
-      / (isOwnRequest && TestEpisodes.waitingKinds.contains(kind) ? Self.ownRequestOdds : 1)
+      / (isOwnRequest && kind.layer.picksConnections ? Self.ownRequestOdds : 1)
   }
 
   private func suits(_ kind: FaultKind, at node: HostedNode, for point: InjectionPoint) -> Bool {
-    if Self.silent.contains(kind) {
+    // After these silent kinds a peer without a timeout waits for ever, which ends the run.
+    if kind.has(.losesPower) || kind == .connectionDrop {
       // Ordinary tests have no timeouts of their own.
       let isCalledByTests: Bool = suite.monitor.graph.links.contains {
         $0.server == node.id && cluster[$0.caller].isClient
-          && (kind == .powerLoss || $0 == point.link)
+          && (kind.has(.losesPower) || $0 == point.link)
       }
       guard draw.purpose(2).below(Self.silenceOdds) == 0, !isCalledByTests else { return false }
     }
-    guard TestEpisodes.waitingKinds.contains(kind) else { return true }
+    guard kind.layer.picksConnections else { return true }
     guard let link = point.link, link.server == node.id else { return false }
-    if Targets.ofHTTP.contains(kind) {
+    if kind.layer == .http {
       return point.request != nil && targets.httpCallers(of: node).contains(link.caller)
     }
     return point.request != nil || kind != .lostReply

@@ -6,12 +6,6 @@ import Simulation
 struct ProductionFaultBuilder {
   private typealias Keys = [(name: String, value: ParameterValue)]
 
-  /// The kinds that hit only new connections.
-  ///
-  /// A program with a pool meets them only after it has lost a connection.
-  private static let needingReconnect: [FaultKind] = [
-    .dnsFailure, .connectionLimit, .descriptorExhaustion,
-  ]
   /// The furthest that a clock may be stepped ahead.
   ///
   /// A correct program may wait for a time that it stored while its clock was ahead, so a larger step would look like a
@@ -80,7 +74,7 @@ struct ProductionFaultBuilder {
       node.id == (kind == .connectionLimit ? $0.server : $0.caller)
         && targets.allows(.connectionReset, at: targets.cluster[$0.server])
     }
-    guard Self.needingReconnect.contains(kind), let link = dice.next().element(of: links) else {
+    guard kind.has(.hitsNewConnections), let link = dice.next().element(of: links) else {
       return []
     }
     return entries(of: .connectionReset, at: targets.cluster[link.server], on: link, from: begins)
@@ -150,16 +144,14 @@ struct ProductionFaultBuilder {
     if let drawn = Self.step(of: entry) {
       return [("step", .duration(step(within: max(drawn, .zero - drawn), at: node)))]
     }
-    if Targets.ofHTTP.contains(kind) {
+    if kind.layer == .http {
       let isTotal: Bool = kind == .httpError && dice.pick(from: Self.failsEveryRequest)
       let share: Keys = isTotal ? [("share", .ratio(.percent(100)))] : []
       let callers: [NodeID] = targets.httpCallers(of: node)
       return share + (callers.isEmpty ? [] : [("peer", .nodes(callers))])
     }
-    let isOfRequest: Bool = [.lostReply, .lateRequest].contains(kind)
-    guard isOfRequest || [.connectionReset, .connectionDrop].contains(kind), let link else {
-      return []
-    }
+    let isOfRequest: Bool = kind.layer == .requests
+    guard kind.layer.picksConnections, let link else { return [] }
     let peer: NodeID = link.server == node.id ? link.caller : link.server
     let ends: Keys = [("peer", .nodes([peer])), ("port", .integer(Int64(link.port)))]
     // Without a pick, the first matching request is hit.

@@ -7,13 +7,6 @@ import Simulation
 ///
 /// Only the thread of its run calls it.
 final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
-  /// The kinds that are aimed at injection points, since their exact instant matters.
-  ///
-  /// Lost replies, HTTP faults and power losses are not listed, because they wait for a suitable instant by themselves.
-  private static let aimed: [FaultKind] = [
-    .crash, .gracefulStop, .processKill, .processPause, .pause, .cut, .connectionReset,
-    .connectionDrop, .fullDisk, .stalledDisk, .descriptorExhaustion,
-  ]
   /// How many times likelier a process kill is while a child process is at work.
   ///
   /// The application survives such a kill, so it costs no restart.
@@ -31,7 +24,7 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
   ///
   /// That is the shortest mean interval of any kind, so no point is worth more than one fault of a kind.
   private static let longestShareDivisor: Int64 = 12
-  /// Of a kind that can be aimed, this many faults in four are.
+  /// Of a kind whose instant matters, this many faults in four are aimed at injection points.
   ///
   /// The rest come at random times, and so reach states that no injection point marks.
   private static let aimedQuarters: Int64 = 3
@@ -133,7 +126,7 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
   {
     guard mix.period.contains(now), now > settled, time > .zero else { return [] }
     for (kind, every) in kinds {
-      let aimedQuarters: Int64 = Self.aimed.contains(kind) ? Self.aimedQuarters : 0
+      let aimedQuarters: Int64 = kind.has(.instantMatters) ? Self.aimedQuarters : 0
       let part: Nanoseconds = time * (point == nil ? 4 - aimedQuarters : aimedQuarters) / 4
       // The first draw is for the greatest intensity, since the true one is dearer to compute.
       let (usual, most): (UInt64, UInt64) = RunMix.intensities
@@ -142,7 +135,7 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
         let victim = victim(of: kind, at: point, now: now),
         !isBlocked(kind, at: now, in: plan) || dice.next().below(Self.overlapOdds) == 0,
         // A killed child process is replaced without a start of its whole server.
-        !Targets.restarts.contains(kind) || kind == .processKill
+        !kind.has(.endsProcesses) || kind == .processKill
           || price.accepts([victim.id], by: dice)
       else { continue }
       return entries(of: kind, at: victim, on: point?.link, now: now, in: plan)
@@ -181,15 +174,14 @@ final class ProductionNemesis: FaultPlacer, @unchecked Sendable {
   }
 
   private func isSpared(_ node: HostedNode, from kind: FaultKind, at now: Instant) -> Bool {
-    Targets.restarts.contains(kind) && mix.spares(node, among: targets, at: now)
+    kind.has(.endsProcesses) && mix.spares(node, among: targets, at: now)
   }
 
   /// Whether a kind would block programs while another fault already blocks one or keeps a node down.
   private func isBlocked(_ kind: FaultKind, at now: Instant, in plan: FaultPlan) -> Bool {
-    Targets.blocking.contains(kind)
+    kind.has(.blocksWork)
       && plan.entries.contains {
-        $0.begins <= now && now < $0.begins + $0.lasts
-          && ($0.fault.isDowntime || Targets.blocking.contains($0.fault.kind))
+        $0.begins <= now && now < $0.begins + $0.lasts && $0.fault.holdsUpWork
       }
   }
 

@@ -9,10 +9,6 @@ struct RunMix {
   ///
   /// At `usual` the kind has the preset's rate, and `most` is three times that, for the mix `one-kind`.
   static let intensities: (usual: UInt64, most: UInt64) = (4, 12)
-  /// The kinds to which many programs have a known weakness, which would hide their other bugs.
-  private static let masking: [FaultKind] = [
-    .connectionDrop, .powerLoss, .clockStep, .fullDisk, .descriptorExhaustion,
-  ]
   /// The mixes from which a run with `mix: "any"` draws.
   ///
   /// `dependencies` and `restarts` are listed only once, since a campaign also chooses them directly.
@@ -28,7 +24,7 @@ struct RunMix {
   private static let lots: UInt64 = 12
   /// How many lots switch a kind off.
   ///
-  /// The kinds in `masking` are off more often, so that more runs can show other bugs.
+  /// The kinds that mask other bugs are off more often, so that more runs can show other bugs.
   private static let lotsOff: (usual: UInt64, masking: UInt64) = (3, 5)
   /// How many lots double the rate of a kind, for the bugs that need several of its faults close together.
   private static let lotsDoubled: UInt64 = 2
@@ -82,14 +78,14 @@ struct RunMix {
     if let onlyKind { return kind == onlyKind ? Self.intensities.most : 0 }
     let lot: UInt64 = draw.purpose(Digest(of: Array(kind.rawValue.utf8)).value).below(Self.lots)
     let isOff: Bool =
-      isSwarm && lot < (Self.masking.contains(kind) ? Self.lotsOff.masking : Self.lotsOff.usual)
+      isSwarm && lot < (kind.has(.masksOtherBugs) ? Self.lotsOff.masking : Self.lotsOff.usual)
     let isDoubled: Bool = isSwarm && lot >= Self.lots - Self.lotsDoubled
     let drawn: UInt64 = isOff ? 0 : isDoubled ? 2 * usual : usual
     guard mix == .restarts else { return drawn }
     if isOfApplications(among: targets) {
-      return !Targets.restarts.contains(kind) ? 0 : Self.masking.contains(kind) ? drawn : usual
+      return !kind.has(.endsProcesses) ? 0 : kind.has(.masksOtherBugs) ? drawn : usual
     }
-    guard Targets.restarts.contains(kind) else { return drawn / Self.otherKindsDivisor }
+    guard kind.has(.endsProcesses) else { return drawn / Self.otherKindsDivisor }
     return drawn * Self.restartBoost.numerator / Self.restartBoost.denominator
   }
 

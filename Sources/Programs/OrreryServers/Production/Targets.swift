@@ -8,22 +8,6 @@ import Supervisor
 struct Targets {
   /// The weight of a node that gets a kind at its full rate; the value leaves room for half and a quarter of that rate.
   static let full: UInt64 = 4
-  /// The kinds that restart a process, which thereby forgets whatever was stuck.
-  static let restarts: [FaultKind] = [
-    .crash, .powerLoss, .gracefulStop, .processKill, .deployment, .rollingRestart, .rollingUpgrade,
-  ]
-  /// The kinds that block a program's work, so that little happens meanwhile which another fault could hit.
-  static let blocking: [FaultKind] = [
-    .cut, .pause, .processPause, .dnsFailure, .connectionLimit, .fullDisk, .stalledDisk,
-    .descriptorExhaustion,
-  ]
-  static let ofHTTP: [FaultKind] = [.httpError, .httpDelay, .httpTruncation]
-  /// The kinds that may hit a mock of an outside service: those of the network and of HTTP.
-  private static let ofMocks: [FaultKind] =
-    ofHTTP + [
-      .lostReply, .lateRequest, .connectionReset, .connectionDrop, .connectionLimit, .cut,
-      .throttle,
-    ]
 
   let cluster: Cluster
   let activity: ActivityMonitor
@@ -38,7 +22,12 @@ struct Targets {
   func allows(_ kind: FaultKind, at node: HostedNode) -> Bool {
     scope.entry(of: kind)?.victims.contains(node.id) == true && !node.isGone && !node.isDoneJob
       && node.state != .finished && !node.isSpare && !isBuiltInDriver(node)
-      && (!node.program.isMock || Self.ofMocks.contains(kind))
+      && (!node.program.isMock || Self.suitsMocks(kind.layer))
+  }
+
+  /// A mock stands for an outside service, of which programs see only what the network brings them.
+  private static func suitsMocks(_ layer: FaultLayer) -> Bool {
+    layer == .links || layer == .traffic || layer.picksConnections
   }
 
   /// How well a kind suits a node now, from zero if it cannot apply up to `full`.
@@ -54,18 +43,20 @@ struct Targets {
     case .powerLoss: return hasStrayData(node) ? 0 : usual
     case .stalledDisk: return activity.syncers.contains(node.id) ? Self.full : 0
     case .datagramLoss: return graph.datagramUsers.contains(node.id) ? Self.full : 0
-    case .httpError, .httpDelay, .httpTruncation:
+    case _ where kind.layer == .http:
       return httpCallers(of: node).isEmpty && !node.program.isMock ? 0 : Self.full
-    case .lostReply, .lateRequest, .connectionLimit:
+    case .connectionLimit,
+      _ where kind.layer == .requests:
       return weight(of: graph.links.filter { $0.server == node.id })
-    case .connectionReset, .connectionDrop:
+    case _ where kind.layer == .connections:
       // A connection may have been idle since the boot.
       return max(1, weight(of: graph.links.filter { [$0.caller, $0.server].contains(node.id) }))
     case .dnsFailure: return graph.calls(node.id) ? Self.full : 0
     // A test is the judge, and needs its clock and its files.
-    case .clockStep, .descriptorExhaustion: return isTest(node) ? 0 : usual
-    case .pause, .processPause: return node.isClient ? Self.full / 2 : Self.full
-    default: return Self.restarts.contains(kind) ? usual : Self.full
+    case .clockStep: return isTest(node) ? 0 : usual
+    case .descriptorExhaustion: return isTest(node) ? 0 : usual
+    case _ where kind.has(.pauses): return node.isClient ? Self.full / 2 : Self.full
+    default: return kind.has(.endsProcesses) ? usual : Self.full
     }
   }
 
@@ -121,4 +112,9 @@ struct Targets {
     guard node.isClient, case .drivers(let workload) = cluster.options.clients else { return false }
     return workload.http != nil
   }
+}
+
+extension Fault {
+  /// Whether some program is down or blocked while it lasts, so that little happens which another fault could hit.
+  var holdsUpWork: Bool { isDowntime || kind.has(.blocksWork) }
 }

@@ -11,6 +11,8 @@ package struct ConnectionFault: Hashable, Sendable {
   }
 
   let kind: Kind
+  /// Its index in the fault plan, which its strikes give back.
+  let entry: Int
   /// The places of the nodes at the other end; nil for any.
   let peers: [Int]?
   /// The port of either end.
@@ -23,10 +25,11 @@ package struct ConnectionFault: Hashable, Sendable {
   let pick: UInt64
 
   package init(
-    _ kind: Kind, peers: [Int]?, port: UInt16?, request: String? = nil, share: PerMillion? = nil,
-    pick: UInt64
+    _ kind: Kind, entry: Int, peers: [Int]?, port: UInt16?, request: String? = nil,
+    share: PerMillion? = nil, pick: UInt64
   ) {
     self.kind = kind
+    self.entry = entry
     self.peers = peers
     self.port = port
     self.request = request
@@ -60,10 +63,13 @@ package struct NameFault: Hashable, Sendable {
   /// In lower case; nil for all names.
   let name: String?
   let failure: Failure
+  /// Its index in the fault plan, which its strikes give back.
+  let entry: Int
 
-  package init(name: String?, failure: Failure) {
+  package init(name: String?, failure: Failure, entry: Int) {
     self.name = name?.lowercased()
     self.failure = failure
+    self.entry = entry
   }
 }
 
@@ -79,6 +85,8 @@ package struct NetworkStrike: Sendable {
   }
 
   package let kind: Kind
+  /// The index of its fault in the plan.
+  package let entry: Int
   /// A sentence for the story; empty if the strike is only counted.
   package let text: String
 }

@@ -24,8 +24,9 @@ extension Middlebox {
     }
     let fate: String = isReset ? "is reset" : "is silently dropped"
     let text: String = "\(words(for: connection)) \(fate)\(circumstances(of: connection))"
-    strikes.append(NetworkStrike(kind: .connection(order.fault.kind), text: text))
-    order.noteStrike(on: connection, at: stack.now, text: text)
+    strikes.append(
+      NetworkStrike(kind: .connection(order.fault.kind), entry: order.fault.entry, text: text))
+    order.noteStrike(on: connection, text: text)
     return true
   }
 

@@ -46,7 +46,8 @@ extension Middlebox {
       let fate: String =
         delay.connection.state == .closed
         ? "ends with its connection" : endsDelays ? "is sent at the heal" : "is sent"
-      strikes.append(NetworkStrike(kind: .sequel, text: "\(delay.words) \(fate)"))
+      strikes.append(
+        NetworkStrike(kind: .sequel, entry: delay.entry, text: "\(delay.words) \(fate)"))
     }
     delays.removeAll(where: isOver)
     endsDelays = false
@@ -106,7 +107,7 @@ extension Middlebox {
     let server: String = "\(name(of: proxy.server)):\(proxy.server.port)"
     let text: String = "\(server) \(verb) \(words(for: request, at: proxy)), \(ending)"
     noteStrike(of: place, text: text)
-    orders[place].noteStrike(on: proxy.connection, at: proxy.now, text: text)
+    orders[place].noteStrike(on: proxy.connection, text: text)
   }
 
   /// The error for a request that the server is not to see.
@@ -147,7 +148,8 @@ extension Middlebox {
       else { continue }
       let ending: String = "but the response is held for \(Nanoseconds(span).rounded)"
       strike(request, at: proxy, for: place, ending: ending)
-      delays.append((proxy.connection, "the held response to \(words(for: request, at: proxy))"))
+      let held: String = "the held response to \(words(for: request, at: proxy))"
+      delays.append((proxy.connection, held, orders[place].fault.entry))
       return span
     }
     return nil

@@ -53,7 +53,7 @@ extension Middlebox {
           + "request, or turn TLS off there (for a mock, use stands_for)"
         : "HTTP faults cannot hit \(server), which speaks TLS; if that is HTTPS, serve plain "
           + "HTTP there (for a mock, use stands_for)"
-      strikes.append(NetworkStrike(kind: .hiddenByTLS, text: text))
+      strikes.append(NetworkStrike(kind: .hiddenByTLS, entry: order.fault.entry, text: text))
     }
   }
 
@@ -92,8 +92,8 @@ extension Middlebox {
       + " of \(name(of: connection.remote)), but the reply is "
       + "lost and the connection is \(isClosed ? "closed" : "reset")"
     strikes.append(
-      NetworkStrike(kind: .connection(.lostReply), text: text))
-    orders[place].noteStrike(on: connection, at: now, text: text)
+      NetworkStrike(kind: .connection(.lostReply), entry: orders[place].fault.entry, text: text))
+    orders[place].noteStrike(on: connection, text: text)
   }
 }
 #endif

@@ -7,6 +7,8 @@ import OrreryLinux
 struct HeldRequest {
   let connection: Connection
   let flow: Flow
+  /// The index of its fault in the plan.
+  let entry: Int
   /// What the story calls it.
   let words: String
   /// The next request of this family from the same node counts as its retry.
@@ -88,14 +90,15 @@ extension Middlebox {
     let choice: UInt64 = orders[place].nextDraw(at: now).below(UInt64(Self.overtakerCounts.count))
     heldRequests.append(
       HeldRequest(
-        connection: connection, flow: Flow(of: connection), words: words,
+        connection: connection, flow: Flow(of: connection), entry: orders[place].fault.entry,
+        words: words,
         family: RequestText(request).summary.family, overtakers: Self.overtakerCounts[Int(choice)],
         resetTime: now + Self.grace, releaseTime: now + Self.holdingTimes.retry))
     let text: String =
       "\(words) is held on its way to \(name(of: connection.local)):\(connection.local.port), and the "
       + "client's end of the connection is reset"
     noteStrike(of: place, text: text)
-    orders[place].noteStrike(on: connection, at: now, text: text)
+    orders[place].noteStrike(on: connection, text: text)
   }
 
   /// Counts a reply towards the release of the requests that are held from the same node.
@@ -128,14 +131,16 @@ extension Middlebox {
       default: ", which has answered a later request of that kind, and \(held.answerCount - 1) more"
       }
     let text: String = "the held \(held.words) reaches \(name(of: held.connection.local))"
-    strikes.append(NetworkStrike(kind: .sequel, text: text + circumstances))
+    strikes.append(NetworkStrike(kind: .sequel, entry: held.entry, text: text + circumstances))
   }
 
   /// Gives up a request whose server no longer has its connection.
   func abandon(_ held: HeldRequest, at now: Int64) {
     endSeverance(of: held, at: now)
     strikes.append(
-      NetworkStrike(kind: .sequel, text: "the held \(held.words) is lost with its connection"))
+      NetworkStrike(
+        kind: .sequel, entry: held.entry, text: "the held \(held.words) is lost with its connection"
+      ))
   }
 
   private func endSeverance(of held: HeldRequest, at time: Int64) {

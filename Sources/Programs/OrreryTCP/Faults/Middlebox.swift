@@ -30,8 +30,8 @@ package final class Middlebox {
     }
   }
 
-  /// A response that is held, and what the story calls it.
-  typealias Delay = (connection: Connection, words: String)
+  /// A response that is held, what the story calls it, and the index of its fault in the plan.
+  typealias Delay = (connection: Connection, words: String, entry: Int)
 
   /// A story tells only so many strikes of one fault.
   private static let mostTold: Int = 5
@@ -89,7 +89,7 @@ package final class Middlebox {
     let ending: String = count == Self.mostTold ? " (further hits are not shown)" : ""
     strikes.append(
       NetworkStrike(
-        kind: .connection(orders[place].fault.kind),
+        kind: .connection(orders[place].fault.kind), entry: orders[place].fault.entry,
         text: count > Self.mostTold ? "" : text + ending))
   }
 

@@ -2,8 +2,10 @@
 package final class NameView {
   private struct Entry {
     let hostname: NameZone.Hostname
-    /// The place of the node at which it points, and how often it has moved.
-    var target: (node: Int, moves: Int)
+    /// The place of the node at which it points.
+    var target: Int
+    /// The index in the fault plan of each move.
+    var movers: [Int] = []
     var kept: (node: Int, moves: Int, until: Int64)?
     /// The moves of which a program of this node has learnt.
     var told: Int = 0
@@ -32,7 +34,7 @@ package final class NameView {
     own = zone.names[place]
     let reverse: String = Endpoint.text(of: Endpoint.address(ofNode: place).byteSwapped)
     exempt = [own.lowercased(), "localhost", reverse + ".in-addr.arpa"]
-    entries = zone.hostnames.map { Entry(hostname: $0, target: ($0.node, 0)) }
+    entries = zone.hostnames.map { Entry(hostname: $0, target: $0.node) }
   }
 
   package var hasFaults: Bool { !faults.isEmpty }
@@ -44,8 +46,9 @@ package final class NameView {
   }
 
   /// Lets the hostname at a place of the zone point at a node.
-  package func move(_ hostname: Int, to node: Int) {
-    entries[hostname].target = (node, entries[hostname].target.moves + 1)
+  package func move(_ hostname: Int, to node: Int, entry: Int) {
+    entries[hostname].movers.append(entry)
+    entries[hostname].target = node
   }
 
   /// The node has lost power.
@@ -79,7 +82,8 @@ package final class NameView {
       }
     strikes.append(
       NetworkStrike(
-        kind: .failedLookup, text: "\(own) looks up \(name), and gets \(answer)"))
+        kind: .failedLookup, entry: faults[place].fault.entry,
+        text: "\(own) looks up \(name), and gets \(answer)"))
     return failure
   }
 
@@ -89,12 +93,13 @@ package final class NameView {
     let entry: Entry = entries[place]
     let kept: (node: Int, moves: Int, until: Int64) =
       entry.kept.flatMap { $0.until > now ? $0 : nil }
-      ?? (entry.target.node, entry.target.moves, now + entry.hostname.timeToLive)
+      ?? (entry.target, entry.movers.count, now + entry.hostname.timeToLive)
     entries[place].kept = kept
     if asksAddress, kept.moves > entry.told {
       entries[place].told = kept.moves
       let text: String = "\(own) looks up \(name), and now gets the address of \(names[kept.node])"
-      strikes.append(NetworkStrike(kind: .newAddress, text: text))
+      strikes.append(
+        NetworkStrike(kind: .newAddress, entry: entry.movers[kept.moves - 1], text: text))
     }
     return (kept.node, Int((kept.until - now) / 1_000_000_000))
   }

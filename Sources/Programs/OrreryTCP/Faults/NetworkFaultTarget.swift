@@ -10,7 +10,9 @@ package protocol NetworkFaultTarget: AnyObject {
   func begin(_ fault: NameFault)
   func end(_ fault: NameFault)
   /// Lets the hostname at a place of the plan point at a node, once the node's resolver asks again.
-  func move(hostname: Int, to node: Int)
+  ///
+  /// `entry` is the index of the move in the fault plan.
+  func move(hostname: Int, to node: Int, entry: Int)
   /// Tells TCP the bytes per second of the link to each node; nil for an unlimited one.
   func setRates(_ rates: [Int64?])
   /// What the faults have done since the last call.

@@ -7,11 +7,6 @@ import Simulation
 /// `clients.overlap` excuses leaving office late, since a leader learns late that its lease is gone. It does not excuse
 /// taking office, unless a fault may have held up the news of the election.
 final class TermWatch {
-  /// The kinds that can hold up a reply for as long as a lease lasts.
-  private static let delaying: [FaultKind] = [
-    .cut, .throttle, .connectionDrop, .httpDelay, .stalledDisk, .datagramLoss,
-  ]
-
   /// Each stale term, and whether no fault can account for it.
   private(set) var warnings: [(warning: RunWarning, isStrong: Bool)] = []
   private var tokens: SortedMap<NodeID, Int64> = SortedMap()
@@ -22,7 +17,7 @@ final class TermWatch {
 
   func follow(_ state: ChaosState) {
     let isActive: Bool = state.active.contains {
-      Self.delaying.contains(state.plan.entries[$0].fault.kind)
+      state.plan.entries[$0].fault.kind.has(.delaysReplies)
     }
     if exchange(&isDelaying, with: isActive) { lastDelay = state.now }
   }

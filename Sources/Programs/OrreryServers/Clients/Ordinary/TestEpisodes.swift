@@ -32,9 +32,6 @@ final class TestEpisodes {
   /// An injection point, with the activity of its episode up to and including it.
   typealias Occasion = (point: InjectionPoint, activity: UInt64)
 
-  /// The kinds that wait for a request or a connection, and are over once they have hit.
-  static let waitingKinds: [FaultKind] =
-    Targets.ofHTTP + [.lostReply, .connectionReset, .connectionDrop]
   /// A test that ends so long after an outage has begun has slept or polled; its requests alone take less.
   private static let shortestWait: Nanoseconds = .milliseconds(200)
   /// How many times its usual weight a request has that changes data; faults there find the most.
@@ -144,7 +141,7 @@ final class TestEpisodes {
     for entry in state.active.filter({ !active.contains($0) }).map({ state.plan.entries[$0] }) {
       episodes[last].followsFault = true
       poised = words(for: entry)
-      guard !Self.waitingKinds.contains(entry.fault.kind) else { continue }
+      guard !entry.fault.kind.layer.picksConnections else { continue }
       outage = outage ?? state.now
       noteHit()
     }

@@ -55,7 +55,9 @@ extension Host: NetworkFaultTarget {
     hideFailingNames()
   }
 
-  func move(hostname: Int, to node: Int) { nameView.move(hostname, to: node) }
+  func move(hostname: Int, to node: Int, entry: Int) {
+    nameView.move(hostname, to: node, entry: entry)
+  }
 
   func setRates(_ rates: [Int64?]) { middlebox.rates = rates }
 

@@ -29,7 +29,6 @@ package struct TapedHost {
   package var hasExceededCapacity: Bool { call { $0.hasExceededCapacity } }
   package var unresolvedMarks: [BreakpointPlan.Mark] { call { $0.unresolvedMarks } }
   package var diskErrors: (full: Int, failed: Int) { call { $0.diskErrors } }
-  package var hasArmedFault: Bool { call { $0.hasArmedFault } }
   package var antithesisFiles: AntithesisFiles { call { $0.antithesisFiles } }
   package var ports: PortSurvey { call { $0.ports } }
   package var survey: ProgramSurvey { call { $0.survey } }
@@ -131,8 +130,8 @@ package struct TapedHost {
     call([line, number] as [AnyHashable]) { $0.feed(line, toCommand: number) }
   }
 
-  package func move(hostname: Int, to node: Int) {
-    call([hostname, node]) { $0.move(hostname: hostname, to: node) }
+  package func move(hostname: Int, to node: Int, entry: Int) {
+    call([hostname, node, entry]) { $0.move(hostname: hostname, to: node, entry: entry) }
   }
 }
 
