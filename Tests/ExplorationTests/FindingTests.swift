@@ -40,26 +40,51 @@ import Testing
 
   @Test func `a failed test without its error stands for each failure of that test alone`() {
     let (old, new) = (finding(ofTest: "a"), finding(ofTest: "a", error: "KeyError"))
-    #expect(new.signature != old.signature && new.isAmong([old.signature]))
+    #expect(new.signature != old.signature && new.isNamed(by: old.signature, in: "a"))
     #expect(new.shows(old.property, by: old.kind) && !old.shows(old.property, by: new.kind))
     for name in ["ab", "a b", "a with the error 413"] {
       for other in [finding(ofTest: name), finding(ofTest: name, error: "KeyError")] {
         #expect(!other.shows(old.property, by: old.kind))
-        #expect(!other.isAmong([old.signature, new.signature]))
+        #expect(![old, new].contains { other.isNamed(by: $0.signature, in: "a") })
       }
     }
   }
 
-  @Test func `a known test stands only for itself among tests of its name`() {
-    let signature = finding(ofTest: "a").signature
-    let known = Finding.entries(forKnown: signature, test: "a", suite: "shop")
-    for suite in ["shop", "bank"] {
-      var test = FailedTest("a")
-      (test.suite, test.qualifier) = (suite, suite)
-      test.releasedSymptoms = [FailedTest("a").symptom]
-      #expect(finding(of: test).isAmong(known) == (suite == "shop"))
-      #expect(finding(of: test).isAmong([signature]))
-    }
+  @Test(arguments: [
+    (FailedTest.unfinishedError, "\"panic lost\"", true),
+    ("Expected \"true\"", "\"Value of x\"", true),
+    ("\"Fatal error\"", "\"Fatal error gone\"", true), ("Expected \"true\"", "KeyError", false),
+    ("KeyError", "KeyError", true), ("KeyError", "OSError", false),
+  ])
+  func `the kind in a released capsule stands for its error alone`(
+    stored: String, error: String, isSame: Bool
+  ) {
+    var test = FailedTest("a")
+    (test.error, test.qualifier, test.status) = (error, "shop", .unfinished)
+    let kind = finding(ofTest: "a", error: stored).kind
+    #expect(finding(of: test).shows("test-passes", by: kind) == isSame)
+  }
+
+  @Test(arguments: [nil, FailedTest.unfinishedError, "AssertionError at assert x"])
+  func `a stored test gets the error of its message, unless it has a better one`(stored: String?) {
+    var test = FailedTest("a")
+    (test.error, test.message, test.status) = (stored, "lost 7", .unfinished)
+    let migrated = finding(of: test).migrated(in: "a") { String($0.prefix(4)) }
+    if stored?.hasPrefix("Assertion") != true { test.error = "lost" }
+    #expect(migrated.signature == finding(of: test).signature && migrated.subject?.test == test)
+  }
+
+  @Test(arguments: [
+    ", and exited with code 1, at event 3, 0.000 ms", ", at 12.000 ms. A remark", "",
+  ])
+  func `a released finding gets its circumstances back`(sequel: String) {
+    var test = FailedTest("a: b")
+    (test.error, test.message, test.status) = ("KeyError", "KeyError: 1, at most", .passedOnRetry)
+    (test.fixturePhase, test.verdict) = ("setup", .afterHeal)
+    let stored = finding(of: test)
+    let read = ReleasedTestFinding(
+      property: stored.property, kind: stored.kind, detail: stored.detail + sequel)
+    #expect(read?.test == test)
   }
 
   @Test(arguments: [
@@ -70,7 +95,6 @@ import Testing
     let read = ReleasedTestFinding(
       property: stored.property, kind: stored.kind, detail: stored.detail)
     #expect(read?.subject.test == stored.subject?.test && read?.subject.role == "client")
-    #expect(read?.hasWrongFormerSignature == (name != "a"))
   }
 
   @Test func `a signature is F and eight hexadecimal digits, for ever the same`() {

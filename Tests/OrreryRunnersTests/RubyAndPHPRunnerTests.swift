@@ -80,12 +80,13 @@ struct RubyAndPHPRunnerTests {
     #expect(SuiteOutcome(reading: log).summary == expected)
   }
 
-  @Test func `a failure of RSpec has a message, which is not in its signature`() {
+  @Test func `a failure of RSpec has a message, whose error is in its signature`() {
     let log =
       "Failures:¶  1) a¶     KeyError:¶       lost¶     # ./a_spec.rb:6:in `block'¶1 example, 1 failure¶"
       + "rspec ./a_spec.rb:5 # a"
     let test = SuiteOutcome(reading: log).failures[0].test
-    #expect(test.message == "KeyError: lost (./a_spec.rb:6)" && test.symptom == "failed the test a")
+    #expect(test.message == "KeyError: lost (./a_spec.rb:6)")
+    #expect(test.symptom == #"failed the test a with the error KeyError "lost""#)
   }
 
   private static let banner = "PHPUnit 9.6.7 by Sebastian Bergmann and contributors.¶"

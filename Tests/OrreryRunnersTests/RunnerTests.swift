@@ -165,15 +165,6 @@ struct RunnerTests {
     #expect(results(log).failures.map(\.test.error) == ["OSError", "KeyError"])
   }
 
-  @Test func `a test keeps the symptoms under which earlier releases stored it`() {
-    let tests = results("1..2¶ok 1 - a¶not ok 2 - a¶  error: 'KeyError: 1'").failures.map(\.test)
-    #expect(tests.map(\.symptom) == ["failed the test a (2) with the error KeyError"])
-    #expect(
-      tests.map(\.releasedSymptoms) == [
-        ["failed the test a with the error KeyError", "failed the test a"]
-      ])
-  }
-
   @Test func `a name that spells another test's error gets a symptom of its own`() {
     let log = "not ok 1 - a¶  error: 'KeyError: 1'¶not ok 2 - a with the error KeyError"
     let symptoms = results(log).failures.map(\.test.symptom)

@@ -94,7 +94,7 @@ struct TAPTests {
     #expect(verbose.summary.sorted() == (common + others).sorted())
     #expect(quiet.summary.sorted() == ["4 passed"] + common)
     for outcome in [verbose, quiet] {
-      #expect(outcome.failures[1].test.symptom == "failed the test breaks")
+      #expect(outcome.failures[1].test.symptom == #"failed the test breaks with the error "got""#)
       #expect(outcome.failures[1].test.message == "got: '1', expected: '2' (t/b.t:1)")
       #expect(outcome.failures[2].test.message?.hasPrefix("boom at t/c.t line 1.") == true)
     }

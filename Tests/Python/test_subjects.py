@@ -36,6 +36,16 @@ def test_a_known_failure_hides_no_test_with_a_similar_name(lab, known, new):
     fuzz(lab, known + new, "--baseline known --fail-on new")
 
 
+@pytest.mark.parametrize("failing, code", [("shop", 0), ("bank", 1)])
+def test_a_known_test_stands_only_for_itself_when_it_gets_a_namesake(lab, failing, code):
+    def package(name, fails):
+        return ["=== RUN   TestPay", f"--- {'FAIL' if fails else 'PASS'}: TestPay (0.00s)",
+                "FAIL" if fails else "PASS", f"{'FAIL' if fails else 'ok  '}\t{name}\t0.1s"]
+    fuzz(lab, package("shop", True), "--results known")
+    both = package("shop", failing == "shop") + package("bank", failing == "bank")
+    fuzz(lab, both, "--baseline known --fail-on new", code)
+
+
 def test_a_baseline_without_subjects_knows_a_test_that_has_a_namesake(lab):
     fuzz(lab, ["not ok 1 - pays"], "--results known")
     lab.write("released", "".join(json.dumps({key: value for key, value in record.items() if key != "subject"}) + "\n"

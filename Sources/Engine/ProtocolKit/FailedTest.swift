@@ -12,6 +12,8 @@ package struct FailedTest: Codable, Hashable, Sendable {
   package static let namePrefix: String = "failed the test "
   /// The words that separate the test's name from its error in the `kind` of a finding.
   package static let errorPrefix: String = " with the error "
+  /// The words that end the `kind` of a finding whose test failed after the heal.
+  package static let afterHeal: String = " after the heal"
   /// The `error` of a test that began and did not end, if its runner has reported no other.
   package static let unfinishedError: String = "\"did not end\""
 
@@ -39,10 +41,6 @@ package struct FailedTest: Codable, Hashable, Sendable {
   package var verdict: Verdict?
   /// The number of tests that this stands for, if a run has more failures than get a finding of their own.
   package var furtherTests: Int?
-  /// The symptoms that releases up to 0.5.0 gave this failure, where they differ from today's.
-  ///
-  /// Those releases did not tell tests of one name apart, and could take the error of a test with a similar name.
-  package var releasedSymptoms: [String] = []
 
   package init(_ name: String) { self.name = name }
 
@@ -64,7 +62,7 @@ package struct FailedTest: Codable, Hashable, Sendable {
     symptomWithoutError + (error.map { Self.errorPrefix + $0 + fixtureWords } ?? "") + healWords
   }
 
-  /// The symptom of any failure of this test, which is all that releases up to 0.4.0 stored.
+  /// The words with which the symptom and the detail of any failure of this test begin.
   package var symptomWithoutError: String { Self.namePrefix + fullName }
 
   /// The failure in this run as a predicate, with the assertion's values.
@@ -86,6 +84,7 @@ package struct FailedTest: Codable, Hashable, Sendable {
       + (status == .passedOnRetry ? ", and passed on a retry" : "")
   }
 
-  private var healWords: String { verdict == .afterHeal ? " after the heal" : "" }
-  private var fixtureWords: String { fixturePhase.map { " in a fixture's \($0)" } ?? "" }
+  private var healWords: String { verdict == .afterHeal ? Self.afterHeal : "" }
+  /// The words that follow the error if a fixture has failed.
+  package var fixtureWords: String { fixturePhase.map { " in a fixture's \($0)" } ?? "" }
 }

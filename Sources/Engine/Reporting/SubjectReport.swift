@@ -18,6 +18,7 @@ struct SubjectReport: Encodable, Hashable, Sendable {
   let test: String?
   let suite: String?
   let error: String?
+  let message: String?
   let anomaly: String?
   let datum: String?
   let lines: [Line]?
@@ -34,6 +35,7 @@ struct SubjectReport: Encodable, Hashable, Sendable {
     test = subject.test?.name
     suite = subject.test?.suite
     error = subject.error
+    message = subject.test.map { $0.message ?? "" }
     anomaly = subject.anomaly
     datum = subject.datum
     lines = subject.statements?.map {

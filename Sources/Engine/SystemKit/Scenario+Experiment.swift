@@ -43,7 +43,7 @@ extension Scenario {
 
   /// A capsule is about the finding that it records, unless `check.focus` names another.
   private var focus: (@Sendable (Finding) -> Bool)? {
-    if let signature = checks.focus { return { $0.isAmong([signature]) } }
+    if let signature = checks.focus { return { [name] in $0.isNamed(by: signature, in: name) } }
     guard let capsule else { return nil }
     return { $0.shows(capsule.property, by: capsule.kind) }
   }

@@ -150,7 +150,6 @@ package struct SuiteOutcome {
       let test: FailedTest = failure.test
       if test.qualifier == nil, failures.contains(where: { $0.test.symptom == test.symptom }) {
         failure.test.qualifier = String(test.occurrence)
-        failure.test.releasedSymptoms.append(test.symptom)
       }
       if tests[index].message.isEmpty { tests[index].message = failure.test.message ?? "" }
       failures.append(failure)
@@ -192,6 +191,7 @@ extension TestResults.Failure {
     test.status = result.status
     if result.isFromReport == true { test.reportName = result.id }
     if test.message == nil, !result.message.isEmpty { test.message = result.message }
+    test.error = test.error ?? test.message.flatMap(TestAssertion.error(in:))
     // Without an error of its own, the signature would stand for every failure of the test.
     if result.status == .unfinished, test.error == nil { test.error = FailedTest.unfinishedError }
   }

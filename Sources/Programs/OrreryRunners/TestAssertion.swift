@@ -10,9 +10,8 @@ struct FixtureSigns {
 
 /// Why a test failed and where, read from the report that its runner printed about it.
 ///
-/// `error` enters the signature that groups alike failures, and users' baselines of known failures store signatures. To
-/// keep them stable, a report is delimited and read with the grammars of all runners in a fixed order, whichever runner
-/// wrote it.
+/// `error` enters the signature that groups alike failures. A report is delimited and read with the grammars of all
+/// runners in a fixed order, whichever runner wrote it.
 package struct TestAssertion {
   /// A part of the log that may be the report about a test.
   struct Report {
@@ -47,6 +46,10 @@ package struct TestAssertion {
   private static let fixtureSigns: [FixtureSigns] = [
     Pytest.fixtureSigns, Unittest.fixtureSigns, JUnitConsole.fixtureSigns,
   ]
+  /// The words before a colon with which Go, Swift and GoogleTest introduce errors of any kind.
+  private static let labels: [String] = [
+    "panic", "runtime error", "fatal error", "Fatal error", "Caught error", "Value of",
+  ]
   /// The words in a message that are followed by a value.
   private static let beforeValues: [String] = [
     "got", "want", "wanted", "expected", "was", "is", "found", "=", "==", "!=",
@@ -61,7 +64,7 @@ package struct TestAssertion {
   /// A short form of the error that tells it from other failures of the same test; nil if nothing identifies it.
   ///
   /// It leaves out values and line numbers, which would make one failure look like many.
-  private(set) var error: String?
+  let error: String?
 
   /// The message followed by the location.
   var text: String { message.replacing(" \t", with: " ") + (location.map { " (\($0))" } ?? "") }
@@ -97,12 +100,20 @@ package struct TestAssertion {
   }
 
   /// Creates the assertion from a failure reason that the parser of one runner's output has extracted.
-  ///
-  /// `reported` is the assertion found by searching the log for a heading with the test's name. It supplies the error
-  /// by which alike failures are grouped, if the reason is marked as not to be used for that.
-  init(_ reason: FailureReason, beside reported: TestAssertion?, hiding secrets: Secrets) {
+  init(_ reason: FailureReason, hiding secrets: Secrets) {
     self.init(message: reason.message, in: [""] + reason.frames, hiding: secrets)
-    if !reason.isSigned { error = reported?.error }
+  }
+
+  /// The error of a failure of which only the message is known, which may end with a location as in `text`.
+  package static func error(in message: String) -> String? {
+    let opening: String.Index? =
+      message.hasSuffix(")") ? message.ranges(of: " (").last?.lowerBound : nil
+    let end: String.Index? = opening.flatMap {
+      location(in: String(message[$0...])) == nil ? nil : $0
+    }
+    let reason: FailureReason = FailureReason(
+      message: String(message[..<(end ?? message.endIndex)]))
+    return TestAssertion(reason, hiding: Secrets()).error
   }
 
   private init?(_ section: [String], hiding secrets: Secrets) {
@@ -123,15 +134,16 @@ package struct TestAssertion {
     fixturePhase =
       shows(Self.fixtureSigns.flatMap(\.setup))
       ? "setup" : shows(Self.fixtureSigns.flatMap(\.teardown)) ? "teardown" : nil
-    let head: String = message.before(": ")?.before(" [") ?? message.before(": ") ?? message
+    let gist: String = Self.withoutTemporaryNames(RSpec.withoutStatement(message))
+    let head: String = gist.before(": ")?.before(" [") ?? gist.before(": ") ?? gist
     let type: String? =
-      message.hasPrefix("assert ")
+      gist.hasPrefix("assert ")
       ? "AssertionError" : !head.has(" ") && head.contains(where: \.isUppercase) ? head : nil
     let statement: String? = Self.statement(in: section).map { secrets.masking($0) }
     // The summary of pytest cuts a message where the line ends.
     let words: String? =
       section[0].has(" - ") && section[0].has("::")
-      ? nil : Self.words(of: type == head ? message.after(": ") ?? "" : message)
+      ? nil : Self.words(of: type == head ? gist.after(": ") ?? "" : gist)
     let known: [String] = [
       type,
       statement.map { "at \($0.clipped(to: Self.longestStatement))" } ?? words.map { "\"\($0)\"" },
@@ -139,8 +151,18 @@ package struct TestAssertion {
     error = known.isEmpty ? nil : known.joined(separator: " ")
   }
 
+  /// A message without the names directly below `/tmp`, which programs draw at random.
+  private static func withoutTemporaryNames(_ message: String) -> String {
+    let parts: [Substring] = message.split(separator: "/tmp/", omittingEmptySubsequences: false)
+    let rests: [Substring] = parts.dropFirst().map { part in
+      part.drop { $0.isLetter || $0.isNumber || "._-".contains($0) }
+    }
+    return (parts.prefix(1) + rests).joined(separator: "/tmp/")
+  }
+
   /// The first words of a message; what follows a colon is mostly a value or the text of another error.
-  private static func words(of message: String) -> String? {
+  private static func words(of whole: String) -> String? {
+    let message: String = labels.reduce(whole) { $0.replacing("\($1): ", with: "\($1) ") }
     let text: String = message.following("assertion failed: ") ?? message.before(": ") ?? message
     let all: [String] = text.split(separator: " ").map { String($0).before("=") ?? String($0) }
     let kept: [String] = zip([""] + text.split(separator: " ").map(String.init), all)
@@ -183,7 +205,7 @@ package struct TestAssertion {
   }
 
   /// The message of the error in the lines below a heading; nil if they have none.
-  private static func message(in section: [String], below heading: String) -> String? {
+  static func message(in section: [String], below heading: String) -> String? {
     let lines: [String] = section.map(\.trimmed)
     if CargoTest.isHeading(heading) { return lines.first }
     if Pytest.isSummaryLine(heading) { return heading.after(" - ") }
@@ -195,6 +217,15 @@ package struct TestAssertion {
     return lines.first(where: \.namesException)
       ?? GoTest.message(in: lines)
       ?? lines.first { line in ["expect", "error: "].contains(where: line.lowercased().hasPrefix) }
+      ?? plainMessage(in: lines, below: heading.trimmed)
+  }
+
+  /// The message at the place where Jest or TAP puts it, whatever its words.
+  private static func plainMessage(in lines: [String], below heading: String) -> String? {
+    if Jest.failedTest(in: heading) != nil { return lines.first { !$0.isEmpty } }
+    guard heading.hasPrefix("not ok") else { return nil }
+    let text: String? = lines.lazy.compactMap { $0.following("message: ") }.first
+    return text.map { "'\"".contains($0.first ?? " ") ? String($0.dropFirst().dropLast()) : $0 }
   }
 
   /// The file and line that a line names; nil if it names none, or one of a library, which has an absolute path.

@@ -82,11 +82,6 @@ struct FailureReason {
   let message: String
   /// Lines that may name the place of the failure, the innermost frame first.
   var frames: [String] = []
-  /// Whether the message enters the signature by which alike failures are grouped.
-  ///
-  /// It is false for a runner whose failures had signatures without the message in Orrery 0.5.0, so that those stay
-  /// valid.
-  var isSigned: Bool = true
 }
 
 /// What the line that reports a failure tells about when the test ran.

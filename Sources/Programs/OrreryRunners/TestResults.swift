@@ -204,7 +204,7 @@ package struct TestResults {
   private func assertion(of id: TestID, reported: TestAssertion?) -> TestAssertion? {
     for reading in readings {
       guard case .explained(id, let reason) = reading.event else { continue }
-      return TestAssertion(reason, beside: reported, hiding: log.secrets)
+      return TestAssertion(reason, hiding: log.secrets)
     }
     return reported
   }
@@ -234,14 +234,6 @@ package struct TestResults {
     var test: FailedTest = names.test(id, hiding: log.secrets)
     assertion?.describe(&test)
     test.hasFailedSubtest = !subtests.isEmpty
-    // Earlier releases had one finding for a name, with the best report that mentioned the name.
-    var released: FailedTest = FailedTest(test.name)
-    let isFirstOfName: Bool = lines.keys.first { $0.name == id.name } == id
-    (isFirstOfName ? reports.best : assertion)?.describe(&released)
-    let withError: [String] = released.error == nil ? [] : [released.symptom]
-    test.releasedSymptoms = (withError + [released.symptomWithoutError]).filter {
-      $0 != test.symptom && $0 != test.symptomWithoutError
-    }
     let span: ClosedRange<Moment>? = log.timeline?.span(
       ofFailureAt: lines[id] ?? [], among: Array(lines.values.joined()),
       hasSecondSign: Pytest.signsTwice(for: test))

@@ -97,6 +97,13 @@ public struct CampaignResult: Codable, Sendable {
     for place in unsortedGroups.indices { unsortedGroups[place].note(obstacle, to: outcome) }
   }
 
+  /// Gives today's signatures to the failed tests that an earlier release has stored.
+  mutating func migrateFailedTests(errorIn: (String) -> String?) {
+    let groups: [Group] = unsortedGroups.map { $0.migrated(errorIn: errorIn) }
+    unsortedGroups = []
+    for group in groups { _ = add(group) }
+  }
+
   /// Removes findings that have turned out to be no fault of the system.
   package mutating func withdraw(_ signatures: [String]) {
     unsortedGroups.removeAll { signatures.contains($0.example.signature) }

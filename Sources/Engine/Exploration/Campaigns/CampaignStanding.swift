@@ -33,6 +33,13 @@ public struct CampaignStanding: Codable, Sendable {
     result.note(cause, of: signature)
   }
 
+  /// Gives today's signatures to the failed tests that an earlier release has stored.
+  ///
+  /// `errorIn` derives an error from a runner's message.
+  package mutating func migrateFailedTests(errorIn: (String) -> String?) {
+    result.migrateFailedTests(errorIn: errorIn)
+  }
+
   /// Takes in a run that has ended; returns what it found if nothing like it was known.
   public mutating func add(_ outcome: Outcome, of run: CampaignRun) -> CampaignResult.Group? {
     ended.insert(run.ordinal)

@@ -55,6 +55,13 @@ extension CampaignResult {
       if hasExample(outcome) { example.replayObstacle = obstacle }
     }
 
+    /// The same with today's signature; see `Finding.migrated`.
+    func migrated(errorIn: (String) -> String?) -> Group {
+      var group: Group = self
+      group.example = example.migrated(in: scenario, errorIn: errorIn)
+      return group
+    }
+
     /// The cause that stands for two sets of runs.
     ///
     /// That a test is only sensitive to load says nothing about its failures in the other runs.

@@ -17,10 +17,6 @@ public struct Finding: Hashable, Sendable {
   ///
   /// A hash of scenario, property, kind and whether the contract was kept; never of seeds, times, values or hosts.
   public let signature: String
-  /// For a failed test with an error, the signature of that test without one, as releases up to 0.4.0 computed it.
-  package let formerSignature: String?
-  /// For a failed test, the other signatures that releases up to 0.5.0 gave it; see `FailedTest.releasedSymptoms`.
-  package let releasedSignatures: [String]
   /// The storage of `subject`.
   @Boxed private(set) var storedSubject: FindingSubject?
 
@@ -59,21 +55,24 @@ public struct Finding: Hashable, Sendable {
     self.kind = kind
     self.detail = detail
     self.seed = seed
+    signature = Self.signature(of: [property, kind], isOutside: breach != nil, in: scenario)
+  }
+
+  private static func signature(of words: [String], isOutside: Bool, in scenario: String) -> String
+  {
     var digest = Digest()
-    let scenario: String = Self.withoutFocus(scenario)
+    let scenario: String = withoutFocus(scenario)
     // When a run is stopped says nothing about what is wrong with it.
-    let stop = Self.earlyStop
+    let stop = earlyStop
     digest.absorb(scenario.hasSuffix(stop) ? String(scenario.dropLast(stop.count + 1)) : scenario)
-    digest.absorb(property)
-    let sign = { (kind: String) -> String in
-      var digest: Digest = digest
-      digest.absorb(kind)
-      if breach != nil { digest.absorb("outside") }
-      return "F-\(digest.description.prefix(8))"
-    }
-    signature = sign(kind)
-    formerSignature = subject?.kindWithoutError.map(sign)
-    releasedSignatures = subject?.releasedKinds.map(sign) ?? []
+    for word in words { digest.absorb(word) }
+    if isOutside { digest.absorb("outside") }
+    return "F-\(digest.description.prefix(8))"
+  }
+
+  /// The signature that it would have with another kind, to compare it with a stored finding.
+  package func signature(withKind kind: String, in scenario: String) -> String {
+    Self.signature(of: [property, kind], isOutside: breach != nil, in: scenario)
   }
 
   /// A scenario's name or reference without that setting, which changes neither a run nor a signature.
@@ -99,46 +98,24 @@ public struct Finding: Hashable, Sendable {
   /// The kind of a failed test that names no error stands for any failure of that test.
   public func shows(_ property: String, by kind: String) -> Bool {
     guard self.property == property else { return false }
-    return self.kind == kind || subject?.kindWithoutError == kind
-      || subject?.releasedKinds.contains(kind) == true
+    return self.kind == kind || subject.map { ReleasedTestFinding.isKind(kind, of: $0) } == true
   }
 
-  /// Every signature under which this or an earlier release may have stored the finding.
-  private var allSignatures: [String] {
-    [signature] + [formerSignature].compactMap(\.self) + releasedSignatures
-  }
-
-  /// Whether one of some known findings stands for this one.
+  /// Whether `check.focus` means this finding by a signature.
   ///
-  /// Each entry is a signature, which an earlier release may have stored, or one of `entries(forKnown:test:suite:)`.
-  package func isAmong(_ known: [String]) -> Bool {
-    if allSignatures.contains(where: known.contains) { return true }
-    guard let test = subject?.test else { return false }
-    let own: [String] = [signature] + [formerSignature].compactMap(\.self)
-    // A test that was known before it had namesakes is the first of its name in the same suite.
-    let unqualified: [String] = test.occurrence == 1 ? releasedSignatures : []
-    return own.contains { known.contains(Self.entry($0, of: [test.name])) }
-      || unqualified.contains { known.contains(Self.entry($0, of: [test.name, test.suite ?? ""])) }
-  }
-
-  /// The entries by which `isAmong` knows a stored finding.
-  ///
-  /// If the stored finding names its test, the entries stand for that test only, whatever others share a signature.
-  package static func entries(forKnown signature: String, test: String?, suite: String?) -> [String]
-  {
-    guard let test else { return [signature] }
-    return [entry(signature, of: [test]), entry(signature, of: [test, suite ?? ""])]
-  }
-
-  private static func entry(_ signature: String, of names: [String]) -> String {
-    ([signature] + names).joined(separator: "\n")
+  /// Where an earlier release has kept a failed test without its error, the signature names that test.
+  package func isNamed(by focus: String, in scenario: String) -> Bool {
+    guard focus != signature, let subject, var test = subject.test else {
+      return focus == signature
+    }
+    test.error = nil
+    return signature(withKind: subject.kind(of: test.symptom), in: scenario) == focus
   }
 }
 
 extension Finding: Codable {
   private enum CodingKeys: String, CodingKey {
-    case property, kind, detail, breach, seed, signature, formerSignature, releasedSignatures
-    case subject, replayObstacle, isFurther
+    case property, kind, detail, breach, seed, signature, subject, replayObstacle, isFurther
   }
 
   /// Reads a finding, also one that a release without subjects has stored.
@@ -150,16 +127,11 @@ extension Finding: Codable {
     breach = try fields.decodeIfPresent(String.self, forKey: .breach)
     seed = try fields.decode(UInt64.self, forKey: .seed)
     signature = try fields.decode(String.self, forKey: .signature)
-    releasedSignatures =
-      try fields.decodeIfPresent([String].self, forKey: .releasedSignatures) ?? []
     replayObstacle = try fields.decodeIfPresent(ReplayObstacle.self, forKey: .replayObstacle)
     isFurther = try fields.decodeIfPresent(Bool.self, forKey: .isFurther)
     let stored: FindingSubject? = try fields.decodeIfPresent(FindingSubject.self, forKey: .subject)
     let released: ReleasedTestFinding? =
       stored == nil ? ReleasedTestFinding(property: property, kind: kind, detail: detail) : nil
-    formerSignature =
-      released?.hasWrongFormerSignature == true
-      ? nil : try fields.decodeIfPresent(String.self, forKey: .formerSignature)
     _storedSubject = Boxed(wrappedValue: stored ?? released?.subject)
   }
 
@@ -172,22 +144,8 @@ extension Finding: Codable {
     try fields.encodeIfPresent(breach, forKey: .breach)
     try fields.encode(seed, forKey: .seed)
     try fields.encode(signature, forKey: .signature)
-    try fields.encodeIfPresent(formerSignature, forKey: .formerSignature)
-    if !releasedSignatures.isEmpty {
-      try fields.encode(releasedSignatures, forKey: .releasedSignatures)
-    }
     try fields.encodeIfPresent(subject, forKey: .subject)
     try fields.encodeIfPresent(replayObstacle, forKey: .replayObstacle)
     try fields.encodeIfPresent(isFurther, forKey: .isFurther)
   }
-}
-
-extension FindingSubject {
-  /// The kind that the failed test would have without its error; nil if there is no test or no error.
-  fileprivate var kindWithoutError: String? {
-    test.flatMap { $0.error == nil ? nil : kind(of: $0.symptomWithoutError) }
-  }
-
-  /// The other kinds that releases up to 0.5.0 gave the failed test.
-  fileprivate var releasedKinds: [String] { test?.releasedSymptoms.map(kind(of:)) ?? [] }
 }

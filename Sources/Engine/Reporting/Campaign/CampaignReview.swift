@@ -13,7 +13,7 @@ public struct CampaignReview {
   public var omissions: [String] = []
   /// Whether it is one part of several: what it has not reached, another may have.
   public var isPart = false
-  /// The signatures of an earlier campaign, if there is one to compare with.
+  /// The signatures of the findings that an earlier campaign knew, if there is one to compare with.
   public var baseline: [String]?
   /// Whether findings of the baseline fail the campaign too.
   public var failsOnKnown = true
@@ -103,7 +103,7 @@ public struct CampaignReview {
 
   /// Whether the baseline has a finding; nil without a baseline.
   func isKnown(_ group: CampaignResult.Group) -> Bool? {
-    baseline.map(group.example.isAmong)
+    baseline?.contains(group.example.signature)
   }
 
   /// Whether the baseline has all of some findings; nil without a baseline, or if there are none.

@@ -17,6 +17,8 @@ struct CTest: Runner {
   /// With it, the number of a run's first line and a test's number are packed into one integer that identifies the
   /// test.
   private static let mostTests: Int = 1 << 24
+  /// The most lines that are kept of a failed test's output: its first ones and its last.
+  private static let mostLines: Int = 200
 
   /// The tests that have begun and not ended, by their numbers, with the lines of their starts.
   private var running: SortedMap<Int, (name: String, line: Int)> = SortedMap()
@@ -25,6 +27,8 @@ struct CTest: Runner {
   private var lines: (first: Int, last: Int) = (0, 0)
   /// The number of nested CTest runs, started by tests and quoted in the output, that have begun and not ended.
   private var quotedRuns: Int = 0
+  /// The test that has just failed, with CTest's verdict, the line of that, and the output that is quoted below it.
+  private var failure: (test: TestID, verdict: String, line: Int, output: [String])?
 
   static func isStarted(by command: [String]) -> Bool {
     command[0].programName == "ctest"
@@ -50,16 +54,21 @@ struct CTest: Runner {
     } else if quotedRuns > 0 {
       return
     } else if transcript.isInRun, let (number, name) = Self.numbered(text.following("Start ")) {
+      explainFailure(in: &transcript)
       running[number] = (name, line.number)
       transcript.emit(.began(test(name, number: number)))
     } else if line.words.prefix(2).contains("Test"),
       let (number, rest) = Self.numbered(text.after("Test ")?.trimmed.following("#"))
     {
       read(result: rest, of: number, at: line.number, into: &transcript)
+    } else {
+      if failure?.output.count == Self.mostLines { failure?.output.removeLast() }
+      failure?.output.append(String(repeating: " ", count: line.indentation) + text)
     }
   }
 
   mutating func finish(_ transcript: inout Transcript) {
+    explainFailure(in: &transcript)
     for (number, start) in running {
       transcript.emit(.unfinished(test(start.name, number: number)), at: start.line)
     }
@@ -76,6 +85,7 @@ struct CTest: Runner {
     let verdict: String = String(rest.drop { " .*".contains($0) })
     let words: String = verdict.hasSuffix(" sec") ? Self.withoutDuration(verdict) : verdict
     guard words == "Passed" || rest.has("***") else { return }
+    explainFailure(in: &transcript)
     transcript.recogniseRun()
     (running[number], lines.last) = (nil, line)
     let test: TestID = test(name, number: number)
@@ -88,12 +98,24 @@ struct CTest: Runner {
       }
     outcomes[number] = event.status
     transcript.emit(event)
-    // A test may come from GoogleTest under the same name, and keeps the error in that runner's report.
-    guard event.isFailure else { return }
-    transcript.emit(.explained(test, FailureReason(message: words, isSigned: false)))
+    if event.isFailure { failure = (test, words, line, []) }
+  }
+
+  /// Gives the reason of the latest failure; the verdict `Failed` stands for any exit code, so the output must tell.
+  private mutating func explainFailure(in transcript: inout Transcript) {
+    guard let (test, verdict, line, output) = failure.take() else { return }
+    let lines: [String] = output.map(\.trimmed)
+    let printed: String? =
+      TestAssertion.message(in: output, below: "")
+      ?? lines.drop { !$0.hasSuffix(": Failure") }.dropFirst().first
+      ?? lines.last { $0.first?.isLetter == true }
+    let reason: FailureReason = FailureReason(
+      message: verdict == "Failed" ? printed ?? verdict : verdict)
+    transcript.emit(.explained(test, reason), at: line)
   }
 
   private mutating func endRun(at line: OutputLine, in transcript: inout Transcript) {
+    explainFailure(in: &transcript)
     // The summary counts a skipped test as passed, so it serves only if the results were cut off.
     let summary: TestCount = TestCount(
       ran: line.sum(after: ["of"]), failed: line.sum(before: ["tests"]))

@@ -6,6 +6,8 @@ struct DotNetTest: Runner {
   private var scope: Int = 0
   /// The text so far of a summary with one line for each outcome, joined by commas, and the number of its latest line.
   private var summary: (text: String, line: Int)?
+  /// The test that has failed last, until its message is read, and whether the next line is that message.
+  private var unexplained: (test: TestID, isNext: Bool)?
 
   static func isStarted(by command: [String]) -> Bool {
     command[0].programName == "dotnet" && command.dropFirst().first == "test"
@@ -38,6 +40,12 @@ struct DotNetTest: Runner {
     } else if scope > 0, line.indentation > 0, let event = result(in: text) {
       transcript.recogniseRun()
       transcript.emit(event)
+      unexplained = event.isFailure ? event.test.map { ($0, false) } : nil
+    } else if let (test, isNext) = unexplained {
+      unexplained = isNext ? nil : (test, text == "Error Message:")
+      guard isNext else { return }
+      let message: String = text.replacing(" : ", with: ": ", maxReplacements: 1)
+      transcript.emit(.explained(test, FailureReason(message: message)))
     }
   }
 

@@ -76,7 +76,7 @@ struct GoActivity {
     if panic == .none, !text.hasPrefix("exit status "), text != "PASS", !text.hasPrefix("FAIL") {
       // The package `log` begins each line with the date and the time.
       let message: Substring = text.drop(while: "0123456789/:. ".contains)
-      lastWords = FailureReason(message: String(message), isSigned: false)
+      lastWords = FailureReason(message: String(message))
       // A timeout or a fatal error lists all goroutines, and so blames none.
       if ["panic: test timed out", "fatal error: "].contains(where: text.hasPrefix) {
         panic = .read

@@ -62,7 +62,7 @@ struct GoEvents: Runner {
       let test = package.transcript.entries.last?.event.test,
       let message = package.reader.lastMessage(of: test.name)
     else { return }
-    package.transcript.emit(.explained(test, FailureReason(message: message, isSigned: false)))
+    package.transcript.emit(.explained(test, FailureReason(message: message)))
   }
 
   private static func reportsFailure(_ package: Package?, at line: Int) -> Bool {

@@ -57,6 +57,7 @@ struct GoTest: Runner {
       read(verdict, of: name, in: line, into: &transcript)
     } else if isAtMargin {
       activity.read(text)
+      explain(panic: text, in: &transcript)
       read(ending: line, into: &transcript)
     } else if let speaker, let message = text.after(".go:")?.after(": ") {
       announced[speaker]?.message = message
@@ -163,6 +164,14 @@ struct GoTest: Runner {
     case "SKIP": transcript.emit(.skipped(test, reason: known?.message))
     default: transcript.emit(.failed(test, line.text.hasPrefix("--- ") ? .byDuration : .unknown))
     }
+  }
+
+  /// Gives a recovered panic, which Go prints below the result of its test, as the reason if the test has no other.
+  private func explain(panic text: String, in transcript: inout Transcript) {
+    guard text.hasPrefix("panic: "), let message = text.before(" [recovered"),
+      case .failed(let test, _)? = transcript.entries.last?.event, lastMessage(of: test.name) == nil
+    else { return }
+    transcript.emit(.explained(test, FailureReason(message: message)))
   }
 
   /// Reads the lines that end a test program: its own verdict, and that of `go test` with the package's name.

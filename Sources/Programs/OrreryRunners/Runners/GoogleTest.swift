@@ -73,7 +73,7 @@ struct GoogleTest: Runner {
     }
     guard ofFailure else { return skipReason = text }
     transcript.emit(
-      .explained(test, FailureReason(message: text, frames: [place], isSigned: false)))
+      .explained(test, FailureReason(message: text, frames: [place])))
   }
 
   private mutating func read(betweenTests text: String, into transcript: inout Transcript) {

@@ -107,9 +107,7 @@ struct ListenerOutput: Runner {
   private func fail(_ test: TestID, with fields: Fields, in transcript: inout Transcript) {
     transcript.emit(.failed(test, .sincePreviousResult))
     guard !fields.message.isEmpty else { return }
-    // Only RSpec's lines have a suite, and its failures are signed by their names alone.
-    let reason: FailureReason = FailureReason(
-      message: fields.message, frames: [fields.place], isSigned: fields.suite.isEmpty)
+    let reason: FailureReason = FailureReason(message: fields.message, frames: [fields.place])
     transcript.emit(.explained(test, reason))
   }
 

@@ -95,7 +95,7 @@ struct Nextest: Runner {
       read(status, at: line.number, into: &transcript)
     } else if let panic, let test = quoted.take() {
       transcript.emit(
-        .explained(test, FailureReason(message: text, frames: [panic], isSigned: false)))
+        .explained(test, FailureReason(message: text, frames: [panic])))
     }
     panic = CargoTest.isHeading(text) && text.has(" panicked at ") ? text : nil
   }

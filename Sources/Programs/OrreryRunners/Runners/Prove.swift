@@ -229,7 +229,7 @@ struct Prove: Runner {
     let isCutShort: Bool = ["Bad plan", "No plan"].contains(where: problem.hasPrefix)
     transcript.emit(isCutShort ? .unfinished(file.id) : .failed(file.id, .unknown), at: line)
     let message: String = file.lastError.map { "\($0) (\(problem))" } ?? problem
-    transcript.emit(.explained(file.id, FailureReason(message: message, isSigned: false)), at: line)
+    transcript.emit(.explained(file.id, FailureReason(message: message)), at: line)
     return [isCutShort ? .unfinished : .failed]
   }
 
@@ -245,7 +245,7 @@ struct Prove: Runner {
       rest = rest[(index + 1)...]
       let details: String = diagnostic.details.joined(separator: ", ")
       let reason: FailureReason = FailureReason(
-        message: details.isEmpty ? "not ok" : details, frames: diagnostic.frames, isSigned: false)
+        message: details.isEmpty ? "not ok" : details, frames: diagnostic.frames)
       transcript.emit(.explained(result.id, reason), at: diagnostic.line)
     }
   }

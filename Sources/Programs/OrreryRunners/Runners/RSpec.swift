@@ -52,7 +52,7 @@ struct RSpec: Runner {
       transcript.emit(.failed(test, .bySign("F")))
       if let report = failures.popFirst(), report.name == test.name {
         let reason: FailureReason = FailureReason(
-          message: report.details.joined(separator: " "), frames: report.comments, isSigned: false)
+          message: report.details.joined(separator: " "), frames: report.comments)
         transcript.emit(.explained(test, reason), at: report.line)
       }
       if hasTotals { transcript.extendRun() }
@@ -107,6 +107,18 @@ struct RSpec: Runner {
     let ofFailures: [Report] = reports.filter { !$0.isPending }
     self = RSpec()
     (hasTotals, failures) = (true, ofFailures[...])
+  }
+
+  /// A message from the exception or the expectation on, which RSpec's own report prints below the failed statement.
+  static func withoutStatement(_ message: String) -> String {
+    guard let words = message.following("Failure/Error: ")?.split(separator: " ") else {
+      return message
+    }
+    let start: Int? = words.indices.dropFirst().first { index in
+      words[index].hasPrefix("expected")
+        || words[index].hasSuffix(":") && String(words[index]).namesException
+    }
+    return start.map { words[$0...].joined(separator: " ") } ?? message
   }
 
   /// Whether a line heads the reports of pending examples or those of failed ones; nil if it heads neither.

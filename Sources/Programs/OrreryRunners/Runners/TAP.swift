@@ -57,7 +57,7 @@ struct TAP: Runner {
       let message: String = "the TAP output ends after result \(stream.topLevelCount) \(plan)"
       transcript.emit(.unfinished(test), at: stream.lastLine)
       transcript.emit(
-        .explained(test, FailureReason(message: message, isSigned: false)), at: stream.lastLine)
+        .explained(test, FailureReason(message: message)), at: stream.lastLine)
     }
     self = TAP()
   }

@@ -9,36 +9,17 @@ import Terminal
 /// What an earlier campaign found, to tell what is new.
 struct Baseline {
   private let path: String
-  /// The known findings in the order of the file; `subject` is nil if no record of the finding has one.
-  private var known: [(signature: String, subject: Record.Subject?)] = []
+  /// The known findings in the order of the file.
+  private var known: [KnownFinding] = []
   /// The other revisions under which its campaigns ran.
   private var revisions: [RevisionChange] = []
-
-  /// A line of a results file, as far as it matters here.
-  private struct Record: Decodable {
-    struct Subject: Decodable {
-      let test: String?
-      let suite: String?
-    }
-
-    let kind: String
-    let signature: String?
-    let subject: Subject?
-  }
-
-  /// The known findings in the form that `Finding.isAmong` takes.
-  var signatures: [String] { known.flatMap(Self.entries) }
-
-  private static func entries(signature: String, subject: Record.Subject?) -> [String] {
-    Finding.entries(forKnown: signature, test: subject?.test, suite: subject?.suite)
-  }
 
   /// Reads the results file at a path; nil without a path.
   init?(at path: String?) throws(CommandFailure) {
     guard let path else { return nil }
     self.path = path
     for (number, line) in try ResultsFile.lines(at: path).enumerated() {
-      guard let record = StableJSON.read(line, as: Record.self) else {
+      guard let record = StableJSON.read(line, as: KnownFinding.Record.self) else {
         throw CommandFailure(
           badInput: "\(path):\(number + 1):1: error: this is not a campaign record\n"
             + "  a baseline is a file that --results wrote\n")
@@ -46,19 +27,21 @@ struct Baseline {
       if record.kind == "header", let header = StableJSON.read(line, as: CampaignHeader.self) {
         revisions += header.revisionChanges
       }
-      // A file may hold several campaigns, and one that was gone on with finds some things again.
-      guard let signature = record.signature else { continue }
-      if let index = known.firstIndex(where: { $0.signature == signature }) {
-        known[index].subject = known[index].subject ?? record.subject
-      } else {
-        known.append((signature, record.subject))
-      }
+      if let finding = KnownFinding(record) { known.append(finding) }
     }
+    // A record that only mentions a signature would match more than the finding's own.
+    let described: Set<String> = Set(known.filter(\.isDescribed).map(\.signature))
+    known.removeAll { !$0.isDescribed && described.contains($0.signature) }
   }
 
   /// Whether the earlier campaign knew nothing like this.
   func isNew(_ group: CampaignResult.Group) -> Bool {
-    !group.example.isAmong(signatures)
+    !known.contains { $0.matches(group) }
+  }
+
+  /// The signatures of those findings of a campaign that are not new.
+  func knownSignatures(in result: CampaignResult) -> [String] {
+    (result.groups + result.loadSensitiveGroups).filter { !isNew($0) }.map(\.example.signature)
   }
 
   /// What a campaign with only known findings has not judged, so that it cannot say that nothing is new.
@@ -94,10 +77,10 @@ struct Baseline {
 
   /// Says which findings are new, which are still there and which were not seen again.
   func show(_ result: CampaignResult, in context: CommandContext) {
-    let unseen: [String] = known.filter { signature, subject in
-      let entries: [String] = Self.entries(signature: signature, subject: subject)
-      return !result.groups.contains { $0.example.isAmong(entries) }
-    }.map(\.signature)
+    // A file may hold several campaigns, and one that was gone on with finds some things again.
+    let seen: Set<String> = Set(
+      known.filter { result.groups.contains(where: $0.matches) }.map(\.signature))
+    let unseen: [String] = known.map(\.signature).filter { !seen.contains($0) }.withoutRepeats
     let states =
       result.groups.map { ($0.example.signature, isNew($0) ? "new" : "ongoing") }
       + unseen.map { ($0, "not-seen") }
@@ -110,6 +93,11 @@ struct Baseline {
         context.print(
           "\(signature)  \(state == "not-seen" ? "not seen again" : state) since \(path)")
       }
+    }
+    if known.contains(where: { result.groups.contains(where: $0.vaguelyMatches) }) {
+      StandardError.write(
+        "\(Program.name): \(path) lacks the error of a known test, so a new error may pass as known; "
+          + "record the baseline again, in a new file\n")
     }
     guard !unseen.isEmpty else { return }
     RunChanges(revisions: revisions.withoutRepeats)

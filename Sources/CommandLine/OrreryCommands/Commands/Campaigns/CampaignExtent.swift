@@ -17,8 +17,8 @@ struct CampaignExtent {
   let limits: CampaignLimits
   /// The time at which the campaign must end; nil without a limit on its time.
   let deadline: Date?
-  /// The signatures that do not fail the campaign, and so do not count towards its limit on failures.
-  var tolerated: [String] = []
+  /// The findings that do not fail the campaign, and so do not count towards its limit on failures.
+  var tolerated: Baseline?
   /// See `CampaignOptions.forecast`.
   let forecast: (TimeInterval) -> String?
   /// See `CampaignOptions.causes`.
@@ -68,7 +68,7 @@ struct CampaignExtent {
       return "the rest of its time is for finding causes"
     }
     let failures: Int = result.groups.count {
-      !$0.example.isAmong(tolerated) && causes?.mayBeSensitiveToLoad($0) != true
+      tolerated?.isNew($0) != false && causes?.mayBeSensitiveToLoad($0) != true
     }
     if failures >= mostFailures { return "enough distinct failures" }
     if let patience = limits.quiet_seconds, now.timeIntervalSince(behaviours.since) >= patience {

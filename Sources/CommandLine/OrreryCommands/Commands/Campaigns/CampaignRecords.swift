@@ -160,7 +160,7 @@ struct CampaignRecord: Codable {
   /// Whether it came to its end.
   let is_over: Bool
   let limits: CampaignLimits
-  let standing: CampaignStanding
+  var standing: CampaignStanding
 }
 
 /// What came of planting bugs in one scenario, for machines.

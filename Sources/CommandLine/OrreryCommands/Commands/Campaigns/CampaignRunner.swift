@@ -57,7 +57,7 @@ struct CampaignRunner {
   /// Makes the usual campaign, which has one verdict for all of its scenarios.
   private mutating func judgeAllScenarios() throws(CommandFailure) -> FinishedCampaign {
     let baseline: Baseline? = try Baseline(at: options.baselinePath)
-    if options.policy == .new { extent.tolerated = baseline?.signatures ?? [] }
+    if options.policy == .new { extent.tolerated = baseline }
     try chooseShares()
     let capsules: [String] = CapsuleFile.kept(of: header.scenarios, in: context.product)
     let results: ResultsFile? = try prepareOutputs()
@@ -149,7 +149,7 @@ struct CampaignRunner {
     review.checks = preflight.kept.map(\.check)
     review.processorMilliseconds = loop.cost.milliseconds
     review.isPart = header.part != .all
-    review.baseline = baseline?.signatures
+    review.baseline = baseline?.knownSignatures(in: result)
     review.failsOnKnown = options.policy == .any
     return review
   }

@@ -36,7 +36,7 @@ struct MergeCommand {
     let baseline: Baseline? = try Baseline(at: context.arguments[.baseline])
     let policy: FindingsPolicy = context.arguments[.failOn].flatMap(FindingsPolicy.init) ?? .any
     if policy == .new { review.omissions += baseline?.gaps(in: result) ?? [] }
-    (review.baseline, review.failsOnKnown) = (baseline?.signatures, policy == .any)
+    (review.baseline, review.failsOnKnown) = (baseline?.knownSignatures(in: result), policy == .any)
     try outputs.write(review, of: header) {
       writeSummary(review, of: header, effort: TextLayout.counted(parts.count, noun: "part"))
       baseline?.show(result, in: context)

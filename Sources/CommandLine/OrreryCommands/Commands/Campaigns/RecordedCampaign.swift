@@ -1,6 +1,7 @@
 import Terminal
 import Exploration
 import OrreryPlatform
+import OrreryRunners
 import OrreryWorkers
 import Reporting
 
@@ -24,6 +25,8 @@ struct RecordedCampaign {
   let start: Int
   /// The lines before that, which belong to earlier campaigns.
   private let earlier: ArraySlice<String>
+  /// The signatures that an earlier release gave to findings which have others today; its lines still have them.
+  private var replacedSignatures: Set<String> = []
 
   init(_ path: String) throws(CommandFailure) {
     self.path = path
@@ -49,15 +52,14 @@ struct RecordedCampaign {
 
   /// The signatures of the last record, with those that have turned out to need longer stalls than are tolerated.
   private var knownSignatures: [String] {
-    guard let result = record?.standing.result else { return [] }
-    return (result.groups + result.loadSensitiveGroups).map(\.example.signature)
+    (record?.standing.signatures ?? []) + replacedSignatures
   }
 
   static func isHeader(_ line: String) -> Bool { line.contains(#""kind":"header""#) }
 
   /// Takes in a line behind the header; returns the signature if it is a finding.
   private mutating func take(_ text: String, line: Int) throws(CommandFailure) -> String? {
-    if let next = StableJSON.read(text, as: CampaignRecord.self) {
+    if var next = StableJSON.read(text, as: CampaignRecord.self) {
       if let reason = next.standing.inconsistency ?? next.limits.inconsistency {
         throw damage(reason, line: line)
       }
@@ -65,6 +67,9 @@ struct RecordedCampaign {
       guard header.isCampaign(of: next.standing),
         next.standing.result.runs >= record?.standing.result.runs ?? 0
       else { throw mixture(line: line) }
+      let stored: Set<String> = Set(next.standing.signatures)
+      next.standing.migrateFailedTests(errorIn: TestAssertion.error(in:))
+      replacedSignatures.formUnion(stored.subtracting(next.standing.signatures))
       record = next
       return nil
     }
@@ -143,5 +148,11 @@ struct RecordedCampaign {
           + (header.revisionChanges.isEmpty
             ? "  the code has changed" : "  they are of another revision") + ": start a new file\n")
     }
+  }
+}
+
+extension CampaignStanding {
+  fileprivate var signatures: [String] {
+    (result.groups + result.loadSensitiveGroups).map(\.example.signature)
   }
 }

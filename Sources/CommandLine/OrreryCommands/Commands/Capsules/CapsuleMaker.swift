@@ -35,6 +35,7 @@ struct CapsuleMaker {
     let jobs = context.arguments[.jobs] ?? ProcessInfo.processInfo.activeProcessorCount
     var team = try WorkerTeam(of: jobs, in: ProcessWorkers([file], interruption: .deferred))
     let whole = try team.outcomes(of: [run.seed], named: file.scenario.name)[0]
+    file.warnIfFocusIsMissing(from: whole)
     guard let finding = whole.finding else { return nil }
     guard !finding.isFailedStart else {
       let lines: [String] = FailedStartText(finding: finding, width: 78).lines.map { "  \($0)\n" }

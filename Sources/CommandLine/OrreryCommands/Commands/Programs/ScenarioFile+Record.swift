@@ -7,6 +7,7 @@ import Reporting
 import Scenarios
 import Simulation
 import Supervisor
+import Terminal
 import Text
 
 /// What capsules and results record of external programs.
@@ -56,9 +57,21 @@ extension ScenarioFile {
       from: capsule.programs, to: programRecord)
   }
 
-  /// Says on stderr why the run of a capsule's seed may be another one than it records.
+  /// Says on stderr why a run may be another one than its capsule records, or than its `check.focus` means.
   func warnIfMoved(_ outcome: Outcome) {
     changes(behind: outcome)?.warn("this is not the run that the capsule records")
+    warnIfFocusIsMissing(from: outcome)
+  }
+
+  /// Says on stderr if a run lacks the finding that `check.focus` names.
+  func warnIfFocusIsMissing(from outcome: Outcome) {
+    guard let focus = scenario.checks.focus,
+      !outcome.findings.contains(where: { $0.isNamed(by: focus, in: outcome.scenario) })
+    else { return }
+    let signatures: String = outcome.findings.map(\.signature).joined(separator: ", ")
+    StandardError.write(
+      "\(Program.name): check.focus names \(focus), which is no finding of this run"
+        + (signatures.isEmpty ? "\n" : "; it has \(signatures)\n"))
   }
 }
 

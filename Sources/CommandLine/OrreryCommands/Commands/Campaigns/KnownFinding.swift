@@ -1,0 +1,89 @@
+import Exploration
+import OrreryRunners
+import ProtocolKit
+
+/// A finding in a baseline, which tells whether a finding of today's campaign is the same.
+struct KnownFinding {
+  /// A line of a results file, as far as it matters here.
+  struct Record: Decodable {
+    struct Subject: Decodable {
+      let test: String?
+      let suite: String?
+      /// Nil in the records of releases up to 0.6.0, whose signatures may leave a test's error out.
+      let message: String?
+    }
+
+    let kind: String
+    let signature: String?
+    let property: String?
+    let violation: String?
+    let detail: String?
+    let subject: Subject?
+  }
+
+  let signature: String
+  private let record: Record
+  /// The failed test, if an earlier release has stored one; it is matched by its fields.
+  private let released: ReleasedTestFinding?
+
+  /// Reads a record; nil if it has no signature.
+  init?(_ record: Record) {
+    guard let signature = record.signature else { return nil }
+    (self.signature, self.record) = (signature, record)
+    released =
+      record.subject?.message == nil
+      ? ReleasedTestFinding(
+        property: record.property ?? "", kind: record.violation ?? "", detail: record.detail ?? "")
+      : nil
+  }
+
+  /// Whether its record is that of the finding itself, and does not merely mention the signature.
+  var isDescribed: Bool { record.violation != nil }
+
+  /// Whether it stands for some findings; a known test stands only for itself, whatever others share a signature.
+  func matches(_ group: CampaignResult.Group) -> Bool {
+    let finding: Finding = group.example
+    guard let subject = finding.subject, let test = subject.test,
+      released != nil || record.subject?.test != nil
+    else { return finding.signature == signature }
+    guard test.name == record.subject?.test ?? test.name else { return false }
+    let isSigned = { (kind: String) -> Bool in
+      finding.signature(withKind: kind, in: group.scenario) == signature
+    }
+    // A test that was known before it had namesakes is the first of its name in the same suite.
+    let mayLackQualifier: Bool =
+      record.subject.map { test.occurrence == 1 && $0.suite == test.suite } ?? true
+    guard let released else {
+      var plain: FailedTest = test
+      plain.qualifier = nil
+      return finding.signature == signature
+        || mayLackQualifier && isSigned(subject.kind(of: plain.symptom))
+    }
+    let name: String = released.test.name
+    // The stored signature tells whether the scenario is the same, and whether the contract was kept.
+    return (name == test.fullName || mayLackQualifier && name == test.name)
+      && released.role == subject.role && isSigned(record.violation ?? "")
+      && test.hasError(ofReleased: released.test)
+  }
+
+  /// Whether it matches some findings only because its file says too little about the error.
+  func vaguelyMatches(_ group: CampaignResult.Group) -> Bool {
+    guard let stored = released?.test, stored.error == nil else { return false }
+    return matches(group) && group.example.subject?.test?.error != stored.errorInMessage
+  }
+}
+
+extension FailedTest {
+  fileprivate var errorInMessage: String? { message.flatMap(TestAssertion.error(in:)) }
+
+  /// Whether it has failed in the way that an earlier release has stored; true if that has stored no error at all.
+  fileprivate func hasError(ofReleased stored: FailedTest) -> Bool {
+    guard (verdict == .afterHeal) == (stored.verdict == .afterHeal) else { return false }
+    guard stored.error != nil || stored.message != nil else { return true }
+    guard fixturePhase == stored.fixturePhase else { return false }
+    if let error, error == stored.error { return true }
+    // Equal messages do not outweigh a stored error that rests on more, as Python's rests on the statement.
+    return stored.message != nil && errorInMessage == stored.errorInMessage
+      && (stored.error == nil || error != nil && error == errorInMessage)
+  }
+}
