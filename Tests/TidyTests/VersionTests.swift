@@ -14,7 +14,7 @@ import Testing
     let source = try Self.text("Sources/CommandLine/OrreryCommands/OrreryMain.swift")
     let match = source.firstMatch(of: /let version = "(\d+\.\d+\.\d+(?:-dev)?)"/)
     version = String(try #require(match).1)
-    releases = try Self.text("docs/reference/compatibility.md")
+    releases = try Self.text("docs/reference/versions.md")
       .matches(of: /\| \[([\d.]+)\]\S+ \| `(\w+)` \|/).map { (String($0.1), String($0.2)) }
     try #require(!releases.isEmpty)
   }
@@ -29,10 +29,10 @@ import Testing
     return Set(names.filter { $0.hasSuffix(suffix) }.map { String($0.dropLast(suffix.count)) })
   }
 
-  @Test func `the version is later than every frozen release`() throws {
+  @Test func `the version is later than every stored release`() throws {
     let preview = "dc912e9"
-    let frozen = try stems(in: "Tests/Released", ending: ".tar.gz")
-    #expect(frozen == Set(releases.map(\.commit) + [preview]))
+    let stored = try stems(in: "Tests/Released", ending: ".tar.gz")
+    #expect(stored == Set(releases.map(\.commit) + [preview]))
     let numbers = ([number] + releases.map(\.version)).map { text in
       text.split(separator: ".").compactMap { Int($0) }
     }
@@ -65,7 +65,12 @@ import Testing
     for (path, named) in uses { #expect(named == latest, "\(path)") }
   }
 
-  @Test func `the latest frozen release has the action that the examples use`() throws {
+  @Test func `the check of the last release runs the latest one`() throws {
+    let plan = try Self.text("Tests/Released/last-release.toml")
+    #expect(plan.contains("\nrelease = \"\(releases[0].commit)\"\n"))
+  }
+
+  @Test func `the latest stored release has the action that the examples use`() throws {
     let archive = Repository.root.appending(path: "Tests/Released/\(releases[0].commit).tar.gz")
     let tar = try Process.run(
       URL(filePath: "/usr/bin/env"), arguments: ["tar", "-tzf", archive.path, "action.yml"])

@@ -9,7 +9,7 @@ protocol FaultType: Hashable, Sendable, CustomStringConvertible {
 
   /// The name that scenarios use.
   static var name: String { get }
-  /// The number by which draws are keyed; part of what a seed means, so never changed.
+  /// The number by which draws are keyed; changing it moves the runs that have this fault.
   static var key: UInt64 { get }
   /// What the fault does and does not do.
   static var guide: FaultGuide { get }
