@@ -184,11 +184,17 @@
       #expect(talk.server.state == .closed && !talk.box.holdsResponse)
     }
 
-    @Test func `the name of a call tells its purpose`() throws {
-      let purposes = ["Heartbeat group a", "Fetch a", "EndTxn a", "/a.UserService/ChargeUser"].map {
-        RequestText(RequestText.bytes(named: $0, with: [])).summary.purpose
-      }
-      #expect(purposes == [.courtesy, .reading, .changing, .unknown])
+    @Test func `the first request of a connection tells how to read the later ones`() throws {
+      var talk = try Talk()
+      let connect = Array("\u{10}\u{c}\0\u{4}MQTT\u{4}\u{2}\0\u{5}\0\0".utf8)
+      var arrivals = [talk.ask(connect, reply: " \u{2}\0\0")]
+      talk.arm(pick: 0)
+      // A ping has no word, and its reply would be lost if nothing had said that it is one.
+      arrivals += [
+        talk.ask([0xc0, 0], reply: "ok"),
+        talk.ask(Array("2\u{b}\0\u{4}jobs\0\u{7}tea".utf8), reply: "@\u{2}\0\u{7}"),
+      ]
+      #expect(arrivals == [true, true, false])
     }
 
     @Test func `the client learns of it although segments are lost, and the server later`() throws {

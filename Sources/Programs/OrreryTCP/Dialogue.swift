@@ -8,7 +8,7 @@ import OrreryCapture
 struct Dialogue {
   /// A request, and the reply that the program of the accepting end has begun to write.
   struct Exchange {
-    let request: [UInt8]
+    let request: LiveRequest
     /// The start of the first write.
     let reply: [UInt8]
     /// Where the reply begins in the stream.
@@ -23,7 +23,9 @@ struct Dialogue {
   /// Whether this end has accepted the connection.
   let isServer: Bool
   private var request: [UInt8] = []
-  private var answered: [UInt8] = []
+  private var answered: LiveRequest?
+  /// The protocol that the first request has shown, if it is known.
+  private var wire: WireProtocol?
   private var time: Int64 = 0
   /// Nil unless this end has answered a ClientHello; requests and replies are then only application data.
   private(set) var tls: TLSRecords?
@@ -39,17 +41,17 @@ struct Dialogue {
   init(isServer: Bool) { self.isServer = isServer }
 
   var awaitsReply: Bool { calls?.awaitsReply ?? !request.isEmpty }
-  /// The start of the latest request.
-  var lastRequest: [UInt8] {
-    if let call = calls?.latest { return RequestText.bytes(named: call.text, with: []) }
-    return request.isEmpty ? answered : Array(request.prefix(Self.kept.head))
+  /// The start of the latest request; nil before the first.
+  var lastRequest: LiveRequest? {
+    if let call = calls?.latest { return LiveRequest(call).prefix(Self.kept.head) }
+    return request.isEmpty ? answered : LiveRequest(Array(request.prefix(Self.kept.head)), in: wire)
   }
 
   /// Whether the server has read a part of a request of which more may follow.
   var isWithinRequest: Bool { !request.isEmpty }
 
   /// The request that the server would have after reading all of a queue; nil for a part of a frame or a handshake.
-  func request(completedBy queue: ByteQueue) -> [UInt8]? {
+  func request(completedBy queue: ByteQueue) -> LiveRequest? {
     var trial: Dialogue = self
     trial.flow = nil
     trial.read(queue.count, of: queue, at: time)
@@ -58,12 +60,12 @@ struct Dialogue {
         tls == nil
         && (TLSRecords(openedBy: trial.request) != nil || TLSRecords.isPrelude(trial.request))
       let isNew: Bool = trial.request != request && trial.opening == nil
-      return isNew && !isHandshake ? trial.request : nil
+      return isNew && !isHandshake ? LiveRequest(trial.request, in: wire) : nil
     }
     guard tracker.requestCount > calls?.requestCount ?? 0, let call = tracker.latest else {
       return nil
     }
-    return RequestText.bytes(named: call.text, with: call.bytes)
+    return LiveRequest(call)
   }
 
   /// The program reads the first bytes of a queue.
@@ -94,9 +96,10 @@ struct Dialogue {
       tls = TLSRecords(openedBy: request)
       if tls != nil || TLSRecords.isPrelude(request) { closeRequest() }
     }
-    guard tls?.write(bytes) ?? !Self.isInterim(bytes), awaitsReply else { return }
+    guard tls?.write(bytes) ?? !HTTPResponseStart.isInterim(bytes), awaitsReply else { return }
     let reply: [UInt8] = Array(bytes.prefix(Self.kept.reply))
-    exchanges.append(Exchange(request: request, reply: reply, place: place, time: time))
+    exchanges.append(
+      Exchange(request: LiveRequest(request, in: wire), reply: reply, place: place, time: time))
     closeRequest()
   }
 
@@ -107,29 +110,22 @@ struct Dialogue {
       switch CallTracker.opening(all) {
       case .undecided: opening = all
       case .other: opening = nil
-      case .tracked(let tracker): (opening, calls, request, answered) = (nil, tracker, [], [])
+      case .tracked(let tracker): (opening, calls, request, answered) = (nil, tracker, [], nil)
       }
     }
     guard let replies = calls?.add(all, isRequest: isRequest) else { return false }
     for (call, reply) in replies where isServer {
-      let request: [UInt8] = RequestText.bytes(named: call.text, with: call.bytes)
       exchanges.append(
-        Exchange(request: request, reply: Array(reply.utf8), place: place, time: time))
+        Exchange(request: LiveRequest(call), reply: Array(reply.utf8), place: place, time: time))
     }
     return true
   }
 
   private mutating func closeRequest() {
+    guard !request.isEmpty else { return }
+    let isFirst: Bool = answered == nil
     answered = lastRequest
+    if isFirst { wire = WireProtocol(requests: request, replies: []) }
     request = []
-  }
-
-  /// Whether some bytes are only HTTP's `100 Continue` or the like, after which the request goes on.
-  private static func isInterim(_ bytes: [UInt8]) -> Bool {
-    let starts: [String] = ["HTTP/1.1 10", "HTTP/1.0 10"]
-    guard starts.contains(where: { bytes.starts(with: $0.utf8) }), bytes.count > 11,
-      bytes[11] != UInt8(ascii: "1")
-    else { return false }
-    return bytes.firstRange(of: Array("\r\n\r\n".utf8)).map { $0.upperBound == bytes.count } ?? true
   }
 }

@@ -32,7 +32,7 @@ struct AMQPDecoder: WireDecoder {
     guard var frame = cursor.take(size).map(ByteCursor.init), cursor.bigEndian(1) == Self.frameEnd
     else { return nil }
     guard type != Self.heartbeat else {
-      return Decoded("heartbeat", as: .handshake, call: Decoded.noCall)
+      return Decoded("heartbeat", as: .handshake, call: Decoded.noCall, operation: "heartbeat")
     }
     let method: AMQPMethod? = type == Self.method ? AMQPMethod(from: &frame) : nil
     var phrase: Phrase = method?.phrase ?? Phrase()

@@ -8,7 +8,7 @@ package struct CallTracker {
     /// The request as a story shows it, but without its secrets masked.
     package let text: String
     /// The request's frames, up to `keptBytes`.
-    package let bytes: [UInt8]
+    let bytes: [UInt8]
     let summary: RequestSummary
   }
 

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryCapture
 import OrreryTCP
 import ProtocolKit
 import Supervisor
@@ -14,9 +15,9 @@ struct InjectionPoint {
   /// How much is at stake at this point, relative to others.
   let weight: UInt64
   /// The request that the program has just sent; nil if it has done something else.
-  var request: RequestOutline?
+  var request: RequestSummary?
 
-  var isChange: Bool { request?.isChange == true }
+  var isChange: Bool { request?.meaning.effect.isUnsafeToRepeat == true }
 }
 
 /// Collects the injection points and the call graph of a run for the preset `production`.
@@ -53,7 +54,7 @@ final class ActivityMonitor {
   private let nodeCount: Int
   private var points: [InjectionPoint] = []
   /// The last request of each connection, keyed by the caller's node and port.
-  private var flows: SortedMap<Int, (request: RequestOutline, isAnswered: Bool)> = SortedMap()
+  private var flows: SortedMap<Int, (request: RequestSummary, isAnswered: Bool)> = SortedMap()
 
   init(nodeCount: Int) {
     self.nodeCount = nodeCount
@@ -94,14 +95,14 @@ final class ActivityMonitor {
       return add([], weighing: Self.minorWeight, at: node, on: link)
     }
     guard isRequest else {
-      let request: RequestOutline? = flows[flow]?.request
+      let request: RequestSummary? = flows[flow]?.request
       flows[flow]?.isAnswered = true
       let size: UInt64 = UInt64(segment.payload.count.leadingZeroBitCount / Self.bitsPerSizeClass)
       return add(
         [request?.kind ?? 0, size], weighing: request?.weight ?? Self.unknownRequestWeight,
         at: node, on: link)
     }
-    let request: RequestOutline = RequestOutline(segment.payload)
+    let request: RequestSummary = LiveRequest(segment.payload).summary
     if request.isHTTP { graph.noteHTTP(on: link) }
     // A further segment of a long request has no verb.
     guard flows[flow]?.isAnswered != false || segment.payload.count < Self.continuationSize else {
@@ -125,5 +126,20 @@ final class ActivityMonitor {
     for trait in [UInt64(node.role), phase] + traits { digest.absorb(trait) }
     points.append(
       InjectionPoint(node: node.id, link: link, kind: digest.value, weight: weight * phase))
+  }
+}
+
+extension RequestSummary {
+  /// A hash that is the same for requests that differ only in their values.
+  fileprivate var kind: UInt64 { Digest(of: Array((family + detail).utf8)).value }
+
+  /// How much is at stake if the request goes wrong: from 1 for a heartbeat to 8 for a change.
+  fileprivate var weight: UInt64 {
+    switch meaning.effect {
+    case .upkeep: 1
+    case .reads: 2
+    case .subscribes, .unknown, .overwrites: 4
+    case .commits, .writesOnce, .mayAccumulate, .takes, .accumulates: 8
+    }
   }
 }

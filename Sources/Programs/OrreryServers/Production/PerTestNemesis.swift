@@ -1,5 +1,6 @@
 import OrreryTCP
 import Determinism
+import OrreryCapture
 import ProtocolKit
 import Simulation
 

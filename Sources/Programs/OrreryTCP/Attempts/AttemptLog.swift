@@ -1,3 +1,5 @@
+import OrreryCapture
+
 /// An HTTP error that a proxy passes on in TLS, where only the program of its client can read it.
 package struct HiddenError: Hashable, Sendable {
   /// The places of the two nodes.
@@ -121,11 +123,13 @@ package final class AttemptLog {
     if connection.dialogue.use.isEncrypted == true {
       let place: Int? = expectedErrors.firstIndex { $0.proxy == connection.remote.node }
       attempt.error = place.map { expectedErrors.remove(at: $0).name }
-    } else if room > 0 {
-      attempt.error = ErrorReply.name(in: attempt.reply)
+    } else if room > 0, let error = ReplyError(startOf: attempt.reply[...]), error.kind == .failure
+    {
+      attempt.error = error.name
+      // The errors of databases, such as conflicts, also come without any fault.
+      guard error.httpStatus != nil else { return }
     }
-    // The errors of databases, such as conflicts, also come without any fault.
-    guard let error = attempt.error, error.hasPrefix("HTTP") else { return }
+    guard let error = attempt.error else { return }
     disruptions.note(at: connection.lastData.received)
     guard let client = attempt.asker, connection.isLocal else { return }
     hiddenErrors.append(HiddenError(client: client, proxy: served.proxy, name: error))

@@ -1,3 +1,5 @@
+import OrreryCapture
+
 /// A connect, a request or a lookup of a program, and what has come of it.
 package final class Attempt {
   package enum Target: Equatable, Sendable {
@@ -28,8 +30,8 @@ package final class Attempt {
 
   /// What its repetitions share, whatever IDs and times they carry.
   var shape: String {
-    let (family, detail, _) = RequestText(request).summary
-    return family + detail
+    let summary: RequestSummary = LiveRequest(request).summary
+    return summary.family + summary.detail
   }
 }
 

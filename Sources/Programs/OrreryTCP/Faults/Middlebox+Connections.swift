@@ -43,7 +43,7 @@ extension Middlebox {
     let candidates: [Connection] = favoured.isEmpty ? open : favoured
     let uses: [String] = candidates.map { connection in
       let server: Endpoint = connection.dialogue.isServer ? connection.local : connection.remote
-      let family: String = RequestText(connection.dialogue.lastRequest).summary.family
+      let family: String = connection.dialogue.lastRequest?.summary.family ?? ""
       return "\(connection.remote.address) \(server) \(family)"
     }
     let distinct: [String] = uses.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
@@ -61,10 +61,9 @@ extension Middlebox {
   }
 
   private func circumstances(of connection: Connection) -> String {
-    let request: [UInt8] = connection.dialogue.lastRequest
-    guard !request.isEmpty else { return "" }
+    guard let request = connection.dialogue.lastRequest else { return "" }
     let when: String = connection.dialogue.awaitsReply ? "before a reply to" : "after"
-    return " \(when) \(RequestText(secrets.masking(request)).shown)"
+    return " \(when) \(request.shown(masking: secrets))"
   }
 }
 #endif

@@ -55,7 +55,8 @@ extension Middlebox {
 
   func count(_ head: [UInt8], at proxy: HTTPProxy) -> RequestCensus.Kind {
     httpCensus.add(
-      Dialogue.Exchange(request: head, reply: [], place: 0, time: proxy.now), with: .none,
+      Dialogue.Exchange(request: LiveRequest(head), reply: [], place: 0, time: proxy.now),
+      with: .none,
       from: proxy.client.node, to: proxy.server.port, at: proxy.now)
   }
 
@@ -85,7 +86,7 @@ extension Middlebox {
   private func chooses(_ request: HTTPProxy.Request, at proxy: HTTPProxy, for place: Int) -> Bool {
     let (order, fault): (Order, ConnectionFault) = (orders[place], orders[place].fault)
     guard !request.isUpgrade, isArmed(order, at: proxy),
-      fault.request.map(RequestText(request.bytes).contains) ?? true
+      fault.request.map(LiveRequest(request.bytes).contains) ?? true
     else { return false }
     if let share = fault.share {
       return orders[place].nextDraw(at: proxy.now).below(1_000_000) < share
@@ -93,11 +94,12 @@ extension Middlebox {
     // The census favours writes, but clients mishandle failed reads too.
     let takesNext: Bool = fault.pick == 0 || order.draw.purpose(3).below(3) == 0
     return takesNext && fault.kind != .lostReply
-      || wants(request.bytes, of: request.kind, among: httpCensus, for: order, at: proxy.now)
+      || wants(
+        LiveRequest(request.bytes), of: request.kind, among: httpCensus, for: order, at: proxy.now)
   }
 
   private func words(for request: HTTPProxy.Request, at proxy: HTTPProxy) -> String {
-    "\(RequestText(secrets.masking(request.bytes)).shown) of \(name(of: proxy.client))"
+    "\(LiveRequest(request.bytes).shown(masking: secrets)) of \(name(of: proxy.client))"
   }
 
   private func strike(

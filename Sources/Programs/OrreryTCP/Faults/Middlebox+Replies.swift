@@ -59,12 +59,13 @@ extension Middlebox {
 
   /// A fault that has lost its patience takes any reply.
   func wants(
-    _ request: [UInt8], of kind: RequestCensus.Kind, among census: RequestCensus, for order: Order,
+    _ request: LiveRequest, of kind: RequestCensus.Kind, among census: RequestCensus,
+    for order: Order,
     at now: Int64
   ) -> Bool {
     let (fault, waited): (ConnectionFault, Int64) = (order.fault, now - (order.since ?? now))
     if let text = fault.request {
-      guard RequestText(request).contains(text) else { return false }
+      guard request.contains(text) else { return false }
       guard fault.pick != 0 else { return true }
     }
     guard waited < Self.patience.choice else { return true }
@@ -88,7 +89,7 @@ extension Middlebox {
       Severance(of: connection, by: isClosed ? .fin : .reset, delay: Self.grace, at: now))
     let text: String =
       "\(name(of: connection.local)):\(connection.local.port) answers "
-      + RequestText(secrets.masking(exchange.request)).shown
+      + exchange.request.shown(masking: secrets)
       + " of \(name(of: connection.remote)), but the reply is "
       + "lost and the connection is \(isClosed ? "closed" : "reset")"
     strikes.append(

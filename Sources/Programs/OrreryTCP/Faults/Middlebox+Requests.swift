@@ -84,15 +84,17 @@ extension Middlebox {
   }
 
   /// The client has the time of `grace` to send the rest of its request.
-  private func hold(_ request: [UInt8], on connection: Connection, for place: Int, at now: Int64) {
+  private func hold(
+    _ request: LiveRequest, on connection: Connection, for place: Int, at now: Int64
+  ) {
     let words: String =
-      "\(RequestText(secrets.masking(request)).shown) of \(name(of: connection.remote))"
+      "\(request.shown(masking: secrets)) of \(name(of: connection.remote))"
     let choice: UInt64 = orders[place].nextDraw(at: now).below(UInt64(Self.overtakerCounts.count))
     heldRequests.append(
       HeldRequest(
         connection: connection, flow: Flow(of: connection), entry: orders[place].fault.entry,
         words: words,
-        family: RequestText(request).summary.family, overtakers: Self.overtakerCounts[Int(choice)],
+        family: request.summary.family, overtakers: Self.overtakerCounts[Int(choice)],
         resetTime: now + Self.grace, releaseTime: now + Self.holdingTimes.retry))
     let text: String =
       "\(words) is held on its way to \(name(of: connection.local)):\(connection.local.port), and the "
@@ -103,14 +105,14 @@ extension Middlebox {
 
   /// Counts a reply towards the release of the requests that are held from the same node.
   func noteAnswer(
-    to request: [UInt8], of kind: RequestCensus.Kind, on connection: Connection, at now: Int64
+    to request: LiveRequest, of kind: RequestCensus.Kind, on connection: Connection, at now: Int64
   ) {
     for (place, held) in heldRequests.enumerated()
     where held.resetTime == nil && held.connection !== connection
       && held.connection.remote.node == connection.remote.node
       && held.connection.local.port == connection.local.port
     {
-      guard held.answerCount > 0 ? !kind.isDull : RequestText(request).summary.family == held.family
+      guard held.answerCount > 0 ? !kind.isDull : request.summary.family == held.family
       else { continue }
       heldRequests[place].answerCount += 1
       heldRequests[place].releaseTime =

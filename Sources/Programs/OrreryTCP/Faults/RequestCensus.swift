@@ -1,4 +1,5 @@
 import Determinism
+import OrreryCapture
 
 /// The kinds of request that a server has answered, among which a lost reply or a late request chooses.
 ///
@@ -23,7 +24,7 @@ struct RequestCensus {
     fileprivate var weight: UInt64 = 1
     /// The digest of the last request and reply, and the start of that request.
     fileprivate var content: UInt64 = 0
-    fileprivate var sample: [UInt8] = []
+    fileprivate var sample: LiveRequest = LiveRequest([])
 
     /// Whether it is a handshake, a heartbeat, a poll or a plain read.
     var isDull: Bool { weight <= 4 }
@@ -44,22 +45,24 @@ struct RequestCensus {
     _ exchange: Dialogue.Exchange, with effect: Effect, from peer: Int?, to port: UInt16,
     at now: Int64
   ) -> Kind {
-    var (family, detail, purpose) = RequestText(exchange.request).summary
-    if purpose == .taking, exchange.reply.count <= Self.emptyReply { purpose = .courtesy }
+    let summary: RequestSummary = exchange.request.summary
+    let isEmptyPoll: Bool =
+      summary.meaning.effect == .takes && exchange.reply.count <= Self.emptyReply
+    let purpose: RequestEffect = isEmptyPoll ? .upkeep : summary.meaning.effect
     var digest: Digest = Digest(resuming: UInt64(port))
-    digest.absorb(family)
+    digest.absorb(summary.family)
     let shared: UInt64 = digest.value
-    digest.absorb(detail)
+    digest.absorb(summary.detail)
     digest.absorb(UInt64(peer ?? 0), effect.rawValue)
-    digest.absorb(UInt64(RequestText.sizeClass(of: exchange.reply.count) / 4))
+    digest.absorb(UInt64(RequestSummary.sizeClass(of: exchange.reply.count) / 4))
     let place: Int =
       kinds.firstIndex { $0.identity == digest.value }
       ?? insert(
         Kind(
           family: shared, identity: digest.value, peer: peer, port: port, first: now, last: now,
           count: 0))
-    let sample: [UInt8] = Array(exchange.request.prefix(512))
-    let content: UInt64 = Digest(of: sample + exchange.reply).value
+    let sample: LiveRequest = exchange.request.prefix(512)
+    let content: UInt64 = Digest(of: sample.bytes + exchange.reply).value
     let isRepeated: Bool = kinds[place].content == content
     kinds[place].weight = Self.weight(of: purpose, with: effect, isRepeated: isRepeated)
     kinds[place].last = now
@@ -85,16 +88,16 @@ struct RequestCensus {
   }
 
   /// A request that gets the same reply again and again is probably a poll, unless it has a lasting effect.
-  private static func weight(of purpose: RequestText.Purpose, with effect: Effect, isRepeated: Bool)
+  private static func weight(of purpose: RequestEffect, with effect: Effect, isRepeated: Bool)
     -> UInt64
   {
     let isLasting: Bool = effect == .call || effect == .sync
     let base: UInt64
     switch purpose {
-    case .courtesy: return 1
-    case .reading: base = isLasting ? 8 : 2
-    case .unknown: base = 16
-    case .taking, .changing: base = 64
+    case .upkeep: return 1
+    case .reads: base = isLasting ? 8 : 2
+    case .subscribes, .unknown, .overwrites: base = 16
+    case .commits, .writesOnce, .mayAccumulate, .takes, .accumulates: base = 64
     }
     guard !isLasting else { return 4 * base }
     return max(1, (effect == .write ? 2 : 1) * base / (isRepeated ? 8 : 1))
@@ -109,7 +112,7 @@ struct RequestCensus {
 
   /// The kind that a fault takes a request for before its reply is known: the best ranked of its family and peer.
   func kind(
-    ofUnanswered request: [UInt8], from peer: Int?, to port: UInt16, for fault: ConnectionFault,
+    ofUnanswered request: LiveRequest, from peer: Int?, to port: UInt16, for fault: ConnectionFault,
     at now: Int64
   ) -> Kind {
     var trial: RequestCensus = self
@@ -135,7 +138,7 @@ struct RequestCensus {
   func expectsBetter(than kind: Kind, for fault: ConnectionFault, at now: Int64) -> Bool {
     let rivals: [Kind] = kinds.filter { rival in
       rival.isExpected(at: now) && fault.covers(peer: rival.peer, ports: [rival.port])
-        && fault.request.map(RequestText(rival.sample).contains) ?? true
+        && fault.request.map(rival.sample.contains) ?? true
     }
     let rank = { (identity: UInt64, weight: UInt64) -> UInt64 in
       Self.rank(of: identity, weighing: weight, for: fault)

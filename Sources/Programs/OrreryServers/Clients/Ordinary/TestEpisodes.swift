@@ -44,7 +44,7 @@ final class TestEpisodes {
   private(set) var episodes: [Episode] = [Episode(name: "", followsFault: false)]
   /// The HTTP statuses of 500 or more that the test program has been sent.
   private(set) var serverErrors: [String] = []
-  private(set) var replies: HTTPReplies = HTTPReplies()
+  private(set) var replies: HTTPCalls = HTTPCalls()
   /// Whether a call has got no reply, or a status of 500 or more, in the second pass.
   private(set) var isUnwellAfterHeal: Bool = false
   /// Whether a nemesis takes the injection points.

@@ -1,8 +1,9 @@
 import Determinism
+import OrreryCapture
 import OrreryTCP
 
 /// Tells from the segments that a test program is sent how its calls of HTTP servers end.
-struct HTTPReplies {
+struct HTTPCalls {
   enum Reply: Equatable {
     case success
     /// A status of 500 or more, or 429, which HTTP faults send too.
@@ -10,10 +11,6 @@ struct HTTPReplies {
     /// The connection has been refused or reset, or closed without a byte.
     case missing
   }
-
-  /// The length of a status line up to the end of its code.
-  private static let statusEnd: Int = "HTTP/1.1 500".count
-  private static let tooManyRequests: String = "429"
 
   /// Whether any status has come; if not, the application may run inside the test program.
   private(set) var hasSeenStatus: Bool = false
@@ -32,18 +29,14 @@ struct HTTPReplies {
       return isCutOff && isHTTP[server] != false ? .missing : nil
     }
     let head: [UInt8] =
-      (exchange(&heads[own], with: []) ?? []) + segment.payload.prefix(Self.statusEnd)
-    guard zip(head, "HTTP/1.".utf8).allSatisfy(==) else {
-      isHTTP[server] = isHTTP[server] ?? false
-      return nil
+      (exchange(&heads[own], with: []) ?? []) + segment.payload.prefix(HTTPResponseStart.length)
+    switch HTTPResponseStart(head[...]) {
+    case .foreign: isHTTP[server] = isHTTP[server] ?? false
+    case .incomplete: heads[own] = head
+    case .status(let status):
+      (hasSeenStatus, isHTTP[server]) = (true, true)
+      return ReplyError(httpStatus: status)?.kind == .failure ? .serverError("\(status)") : .success
     }
-    guard head.count >= Self.statusEnd else {
-      heads[own] = head
-      return nil
-    }
-    (hasSeenStatus, isHTTP[server]) = (true, true)
-    let status: String = String(
-      decoding: head.prefix(Self.statusEnd).suffix("500".count), as: UTF8.self)
-    return status.hasPrefix("5") || status == Self.tooManyRequests ? .serverError(status) : .success
+    return nil
   }
 }
