@@ -197,3 +197,13 @@ while True:
     os.read(file, 1); os.write(file, b"no" if is_stuck else b"ok"); os.read(file, 1); os.close(file)"""
     work = "def work():\n    try: return ask(connect()) == 'ok'\n    except OSError: return False"
     assert words in run(lab, server(lab, text), driver(lab, work), fault("full-disk", 1, 2), chaos=4, code=code)
+
+
+def test_an_injected_fault_does_not_take_the_hit_of_another_for_its_own(lab, steer):
+    output = steer("""
+fault("process-kill", "5s", node="db", process="absent")
+fault("process-kill", "5s", node="db", process="sleep")
+time.sleep(1), heal()
+""", verb="run --no-story --json", db={})
+    claims = [entry for entry in lab.report(output)["properties"] if entry["name"] == "injected-process-kill-hits"]
+    assert claims[0]["checked"] == 1, claims

@@ -855,3 +855,13 @@ def test_the_json_and_the_page_have_the_cause_of_the_terminal(found, run):
     lab.orrery(f"report s.json5@{seed} --allow-scenario -o page.html", **PATH)
     page = html.unescape(re.search(r'<p class="why">(.*?)</p>', (lab.folder / "page.html").read_text())[1])
     assert terminal == lab.report(lab.orrery(command + " --json", 1, **PATH))["story"]["cause"]["text"] == page == cause
+
+
+failed_test("a disk is still full at the failure", 'connect(), time.sleep(2.5), ask("RPUSH", "set", "1")',
+            fault("full-disk", "store", length="2s"),
+            store=storing('file = open("log", "wb", 0); file.write(bytes(9000))', STORE.replace("pass", "os._exit(1)")))
+
+
+def test_a_fault_of_a_disk_has_struck_before_it_ends(told):
+    text = told("a disk is still full at the failure", False)["cause"]["text"]
+    assert "the full-disk at 2000.0 ms, is suspected" in text, text

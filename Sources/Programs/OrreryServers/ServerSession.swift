@@ -112,14 +112,18 @@ extension ServerSession: Hosts, LoggingHosts {
     guard let node = booted(id) else { return (0, 0) }
     let (all, counted) = (node.host.diskErrors, node.countedErrors)
     node.countedErrors = all
-    // The world asks before each change of the disk, so each of these faults would have failed the calls by itself.
-    let (full, failing): ([Int], [Int]) = node.diskTrouble.entries
-    for entry in (all.full > counted.full ? full : [])
-      + (all.failed > counted.failed ? failing : [])
-    {
-      capture(strikeOf: entry, on: id, text: nil)
-    }
+    captureDiskErrors(of: node)
     return (all.full - counted.full, all.failed - counted.failed)
+  }
+
+  /// Credits the calls that have failed since the last look to each fault that would have failed them by itself.
+  ///
+  /// Called after each step of a node, since a run may end before its faults do, and before each change of its disk.
+  func captureDiskErrors(of node: HostedNode) {
+    guard log.recording?.details != nil else { return }
+    for entry in node.diskTrouble.takeStruckEntries() {
+      capture(strikeOf: entry, on: node.id, text: nil)
+    }
   }
 
   func takeMarks() -> [String] { log.takeMarks() }

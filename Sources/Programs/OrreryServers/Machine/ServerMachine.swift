@@ -102,6 +102,7 @@ struct ServerMachine: StateMachine {
       let activity: NodeRunner.Activity = session.runner.run(
         node, at: now, wallClock: cluster.programTime(effects.wallClock))
       session.takeNetworkStrikes(of: node)
+      session.captureDiskErrors(of: node)
       if !node.isClient { show(activity, hasRecovered: !wasReady && node.state == .ready, at: now) }
       cluster.monitor?.activityMonitor?.see(activity, of: node)
       cluster.episodes?.see(activity, of: node)

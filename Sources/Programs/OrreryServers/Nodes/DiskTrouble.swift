@@ -13,7 +13,9 @@ final class DiskTrouble {
   /// Whether either fault has ever reached the node.
   private(set) var hasBegun: Bool = false
   /// The indices in the plan of the faults that make writes fail, and of those that make syncs fail.
-  private(set) var entries: (full: [Int], failing: [Int]) = ([], [])
+  private var entries: (full: [Int], failing: [Int]) = ([], [])
+  /// How many calls had failed at the last `takeStruckEntries`.
+  private var creditedErrors: (full: Int, failed: Int) = (0, 0)
   private unowned let node: HostedNode
   /// Whether its program may have seen that; one that asks for the free space meets no failed call.
   private var wasFullInThisLife: Bool = false
@@ -44,6 +46,14 @@ final class DiskTrouble {
     (entries, dropsPages) = ((fullBy, failingBy), failureDropsPages == true)
     wasFullInThisLife = wasFullInThisLife || isFull
     hasBegun = hasBegun || isFull || failureDropsPages != nil
+  }
+
+  /// The indices in the plan of the faults under which a call has failed since this was asked last.
+  func takeStruckEntries() -> [Int] {
+    guard hasBegun else { return [] }
+    let old: (full: Int, failed: Int) = exchange(&creditedErrors, with: node.host.diskErrors)
+    return (creditedErrors.full > old.full ? entries.full : [])
+      + (creditedErrors.failed > old.failed ? entries.failing : [])
   }
 
   /// Called before the node counts a new life.
