@@ -90,6 +90,9 @@ extension ReplicaConfiguration {
       guard configuration.renewal ?? .zero < .milliseconds(1) else { return }
       throw value.failure("lease_renewal must be at least 1ms")
     }.withoutExtremes(),
+    ConfigurationOption("renewal_timeout") { (value, configuration) throws(ScenarioError) in
+      configuration.renewalTimeout = try value.duration()
+    }.withoutExtremes(),
   ]
 
   private static let hostOptions: [ConfigurationOption<ReplicaConfiguration>] = [

@@ -82,7 +82,7 @@ extension ReplicatedDatabase {
 
     /// The same; with `streamsFlushed` change streams get what is on a server's disk, and no more.
     ///
-    /// With `modelsPostgres` a scenario can also set `synchronous_commit`, `election` and `lease_renewal`.
+    /// With `modelsPostgres` a scenario can also set `synchronous_commit`, `election` and how the lease is renewed.
     package init(
       serversOf scenario: Scenario, defects: [String], maxSlotRetained: Int?, streamsFlushed: Bool,
       modelsPostgres: Bool

@@ -40,9 +40,17 @@ extension Replica {
       appointment.epoch, by: configuration.rule(of: configuration.electorate), until: nil, &effects)
   }
 
+  private var renewalInterval: Nanoseconds { configuration.renewal ?? configuration.lease / 4 }
+
+  /// How long a leader serves after it has asked for a renewal that succeeds.
+  private var term: Nanoseconds {
+    let lease: Nanoseconds = configuration.lease.shortened(by: configuration.driftBound)
+    return configuration.renewalTimeout.map { min(lease, renewalInterval + $0) } ?? lease
+  }
+
   /// Renews its lease if it leads, and otherwise asks who does.
   mutating func look(_ effects: inout Effects<Message>) {
-    effects.setTimer(Timer.look, after: configuration.renewal ?? configuration.lease / 4)
+    effects.setTimer(Timer.look, after: renewalInterval)
     guard directory?.isBusy == false else { return }
     guard let leadership, let current = tenure?.entry else {
       directory?.ask(about: configuration.shard, &effects)
@@ -86,7 +94,7 @@ extension Replica {
     }
     if answer.claim != nil, !answer.isClaimed { candidacy = nil }
     guard let entry = answer.tenure else { return stand(&effects) }
-    let leaseEnd = askedAt + configuration.lease.shortened(by: configuration.driftBound)
+    let leaseEnd = askedAt + term
     if answer.isClaimed, isLeading, entry.epoch == epoch {
       leadership?.leaseEnd = leaseEnd
       leadership?.rule = entry.rule

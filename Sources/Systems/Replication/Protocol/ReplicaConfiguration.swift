@@ -77,6 +77,8 @@ struct ReplicaConfiguration: ValidatedConfiguration {
   var election: Election = .quorum
   /// How often a leader renews its lease and the others read it; nil for four times in a lease.
   var renewal: Nanoseconds?
+  /// How long a leader goes on serving while a renewal is overdue; nil for the rest of its lease.
+  var renewalTimeout: Nanoseconds?
   /// How long a leader leads without renewing that.
   var lease = Nanoseconds.milliseconds(200)
   /// How much faster or slower than true time any clock may run, in parts per billion.

@@ -54,6 +54,7 @@ extension Translation {
     }
     set(database + "lease", to: .duration(.seconds(lease)), from: ttl)
     set(database + "lease_renewal", to: .duration(.seconds(wait)), from: loop)
+    set(database + "renewal_timeout", to: .duration(.seconds(timeout)), from: retry)
     // The time is shared among the members of the coordination service.
     let share: Nanoseconds = .milliseconds(timeout * 1_000 / max(nodes(of: "coordinator") ?? 3, 1))
     set(database + "coordinator_timeout", to: .duration(share), from: retry)
