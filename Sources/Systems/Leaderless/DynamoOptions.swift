@@ -22,6 +22,11 @@ extension DynamoConfiguration {
     .choice("read_repair", \.readRepair),
     .choice("quorum", \.quorum),
     .duration("timeout", \.timeout, atLeast: .milliseconds(1)),
+    ConfigurationOption("read_timeout") { (value, configuration) throws(ScenarioError) in
+      configuration.readTimeout = try value.duration()
+      guard configuration.readTimeout ?? .zero < .milliseconds(1) else { return }
+      throw value.failure("read_timeout must be at least 1ms")
+    }.withoutExtremes(),
     .duration("stand_in_after", \.standInAfter, atLeast: .milliseconds(1)),
     .duration("hint_lifetime", \.hintLifetime),
     .duration("anti_entropy", \.antiEntropy),

@@ -61,6 +61,8 @@ struct DynamoConfiguration: ValidatedConfiguration {
   var adversaryDelay: Nanoseconds = .zero
   /// How long a coordinator works on a request.
   var timeout = Nanoseconds.milliseconds(100)
+  /// The same for a read; nil if that is `timeout` too.
+  var readTimeout: Nanoseconds?
   /// How long a coordinator waits for a replica before it asks a stand-in.
   var standInAfter = Nanoseconds.milliseconds(20)
   /// How long a stand-in keeps what it has for a replica; zero for no stand-ins.
@@ -175,7 +177,7 @@ struct DynamoConfiguration: ValidatedConfiguration {
         text: "needs anti_entropy, which asks all servers before a deletion is forgotten")
     }
     // Until then a coordinator may still spread what it has read before the deletion.
-    if grace > .zero, grace < timeout * 2 {
+    if grace > .zero, grace < max(timeout, readTimeout ?? .zero) * 2 {
       return ConfigurationComplaint("gc_grace", text: "must be at least twice the timeout")
     }
     return nil

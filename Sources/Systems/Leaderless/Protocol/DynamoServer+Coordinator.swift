@@ -22,12 +22,13 @@ extension DynamoServer {
       }
     }
     let number = nextNumber()
+    let limit: Nanoseconds = (request.action.isRead ? options.readTimeout : nil) ?? options.timeout
     tasks[number] = Task(
       request: request, client: client, key: key,
       copies: options.copies(for: isAgreed ? .quorum : request.level), ring: store.stage,
-      deadline: effects.now + options.timeout, stage: isAgreed ? .agreeing : .asking)
+      deadline: effects.now + limit, stage: isAgreed ? .agreeing : .asking)
     if request.action.isRead { effects.observe(.beginsRead(key: key, client: client, request.id)) }
-    effects.setTimer(Timer.deadline(number), after: options.timeout)
+    effects.setTimer(Timer.deadline(number), after: limit)
     if options.hintLifetime > .zero {
       effects.setTimer(Timer.standIns(number), after: options.standInAfter)
     }

@@ -95,9 +95,9 @@ extension Translation {
     set(Self.options + "stand_in_after", to: .duration(limit - limit / 10), from: write)
     let reads: ProductValue = read(
       "read_request_timeout", "read_request_timeout_in_ms", default: "5000ms")
-    if try reads.duration(unit: .milliseconds(1)) != limit {
-      remark(on: reads, saying: "the model's reads time out after write_request_timeout")
-    }
+    set(
+      Self.options + "read_timeout", toTimer: try reads.duration(unit: .milliseconds(1)),
+      from: reads)
   }
 
   fileprivate mutating func cassandraHintsAndTombstones() throws(ScenarioError) {
