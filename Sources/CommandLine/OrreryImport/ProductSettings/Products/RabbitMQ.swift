@@ -147,9 +147,10 @@ extension Translation {
     let handling: ProductValue = read("cluster_partition_handling", default: "ignore")
     let tick: ProductValue = read("net_ticktime", default: "60")
     let isMirrored: Bool = queue.replication == "mirrored"
+    // Erlang gives a node up within 5/4 of the tick time, and a mirror of the model takes over after two silences.
     // Without mirrors, `silence` is only the time that a classic queue takes to start.
     let silence: Nanoseconds =
-      isMirrored ? try tick.duration(unit: .seconds(1)) : Self.classicStartTime
+      isMirrored ? try tick.duration(unit: .seconds(1)) / 8 * 5 : Self.classicStartTime
     set(Self.options + "silence", to: .duration(silence), from: tick)
     set(Self.options + "heartbeat", to: .duration(min(silence / 4, .seconds(1))), from: tick)
     guard isMirrored else {
