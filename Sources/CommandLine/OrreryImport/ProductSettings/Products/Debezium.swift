@@ -12,8 +12,10 @@ extension RealProduct {
     let kind: ProductValue = settings.read(
       "connector.class", default: "io.debezium.connector.postgresql.PostgresConnector")
     settings.set("system.options.pipeline.output", to: .text("topic"), from: kind)
-    if !kind.text.hasSuffix("PostgresConnector") {
-      settings.remark(on: kind, saying: "modelled as the connector for PostgreSQL")
+    guard ["PostgresConnector", "Postgres"].contains(where: kind.text.hasSuffix) else {
+      throw kind.failure(
+        "cannot be \"\(kind.text)\" here: the model is of the connector for PostgreSQL",
+        hint: "what it loses depends on replication slots, which other databases lack")
     }
     try settings.debeziumOffsets(below: connector)
     try settings.debeziumRecovery(below: connector)

@@ -27,6 +27,8 @@ extension Translation {
   /// The highest parallelism of an operator, and the most slots of a worker, that the simulated Flink accepts.
   private static let mostSubtasks: Int64 = 16
 
+  /// The default of `retry.backoff.ms` in Kafka's producer.
+  private static let kafkaRetryBackoff: Nanoseconds = .milliseconds(100)
   /// How many heartbeats the simulated Flink needs within their timeout, because some get lost.
   private static let flinkHeartbeatsPerTimeout: Int64 = 3
 
@@ -72,7 +74,8 @@ extension Translation {
     }
     try duration(
       "properties.request.timeout.ms", default: "30000", to: Self.log + "request_timeout")
-    try duration("properties.retry.backoff.ms", default: "100", to: Self.log + "retry_backoff")
+    // This is for the producers of the input. The sink retries at every poll, whatever its `retry.backoff.ms`.
+    assume(Self.log + "retry_backoff", is: .duration(Self.kafkaRetryBackoff))
     let acks: ProductValue = read("properties.acks", default: "all")
     guard try acks.choice(["all": true, "-1": true, "1": false, "0": false]) else {
       throw acks.failure(
