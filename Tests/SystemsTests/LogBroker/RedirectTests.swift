@@ -8,7 +8,7 @@ import Testing
 /// Clients between two brokers that name each other, on a network that duplicates their refusals.
 struct RedirectTests {
   private let brokers: Membership = Membership([n1, n2])
-  private let capacity: Int = RedirectBudget.usualCapacity
+  private let capacity: Int = RedirectBudget.capacity
 
   /// Refuses each request with a copy from either broker until the client stops; returns how many it has sent.
   private func chase(

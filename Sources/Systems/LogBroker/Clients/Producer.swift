@@ -17,8 +17,6 @@ struct Producer: Sendable {
     let timeout: Nanoseconds
     /// Whether requests travel on ordered connections.
     var isOrdered: Bool = false
-    /// How many leader hints it may follow without a pause.
-    var redirects: RedirectBudget = RedirectBudget()
     /// Whether it goes on in a new epoch where a partition has lost batches that it had acknowledged (KIP-360).
     var outlivesLosses: Bool = false
   }
@@ -58,7 +56,7 @@ struct Producer: Sendable {
   private var deliveries: [Delivery] = []
   /// The place of the first delivery that is not done.
   private var first: Int = 0
-  private var redirects: RedirectBudget
+  private var redirects: RedirectBudget = RedirectBudget()
   var connections: ClientConnections
 
   /// Creates one life of a producer; no two lives of any share an identity.
@@ -67,7 +65,7 @@ struct Producer: Sendable {
     incarnation: Int
   ) {
     (self.id, self.transactional) = (id, transactional)
-    (self.settings, self.brokers, redirects) = (settings, brokers, settings.redirects)
+    (self.settings, self.brokers) = (settings, brokers)
     requests = RequestCounter(incarnation: incarnation)
     connections = ClientConnections(
       .producer, incarnation: incarnation, isOrdered: settings.isOrdered)

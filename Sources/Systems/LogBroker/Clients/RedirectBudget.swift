@@ -1,16 +1,12 @@
-/// A token bucket for the redirects that a client follows without a pause.
+/// The number of redirects that a client follows without a pause.
 ///
 /// Two brokers with stale metadata can name each other, and a retried request keeps its ID. So every duplicate of
 /// a refusal starts another chase, and the chases multiply unless the client's timer paces them.
 struct RedirectBudget: Sendable {
-  /// Far more than elections and reassignments take, so that only a chase in a circle is slowed.
-  static let usualCapacity: Int = 256
-  private static let perRetry: Int = 8
+  /// How many redirects a client follows between two retries; an election takes one or two for each partition.
+  static let capacity: Int = 8
 
-  private let capacity: Int
-  private var tokens: Int
-
-  init(capacity: Int = usualCapacity) { (self.capacity, tokens) = (capacity, capacity) }
+  private var tokens: Int = capacity
 
   /// Returns whether a redirect may be followed at once; otherwise it waits for the next retry.
   mutating func spend() -> Bool {
@@ -20,5 +16,5 @@ struct RedirectBudget: Sendable {
   }
 
   /// Takes note of a retry or a new request, which the client's own pace has caused.
-  mutating func refill() { tokens = min(capacity, tokens + Self.perRetry) }
+  mutating func refill() { tokens = Self.capacity }
 }

@@ -67,7 +67,6 @@ extension ReplicatedLog {
         scenario, hasGroup: false, first: BrokerConfiguration.hostOptions
       ) {
         ($0.partitionCount, $0.hostTransactions) = (partitions, transactional)
-        $0.hostRedirects = RedirectBudget(capacity: 8)
         $0.hasTransactions = !transactional.isEmpty
         ($0.transactionTimeout, $0.metadataMaxAge) = (.seconds(3_600), .milliseconds(500))
       }

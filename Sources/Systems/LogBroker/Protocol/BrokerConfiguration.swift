@@ -113,7 +113,7 @@ struct BrokerConfiguration: ValidatedConfiguration {
   var balanceInterval = Nanoseconds.milliseconds(500)
   /// How many batches a segment has at the most.
   var segmentSize = 64
-  /// How many records a fetch returns, about.
+  /// How many records a fetch returns, about, unless its reader wants more.
   var fetchSize = 64
   /// What may go from a log.
   var cleaning = CleaningOptions()
@@ -129,8 +129,6 @@ struct BrokerConfiguration: ValidatedConfiguration {
   var hasTransactions = false
   /// The partitions of events that a host writes in transactions, which are not in the history.
   var hostTransactions: Range<Int> = 0..<0
-  /// How many leader hints a host's producers may follow without a pause.
-  var hostRedirects: RedirectBudget = RedirectBudget()
   /// How long a transaction may take.
   var transactionTimeout = Nanoseconds.milliseconds(500)
   /// Known bugs that are switched on.
@@ -158,7 +156,7 @@ struct BrokerConfiguration: ValidatedConfiguration {
   var hostSettings: Producer.Settings {
     Producer.Settings(
       acknowledgement: .all, isIdempotent: true, inFlight: ProducerTable.remembered, batchSize: 16,
-      timeout: requestTimeout, redirects: hostRedirects)
+      timeout: requestTimeout)
   }
 
   /// The brokers that have a copy of a partition, its preferred leader first.

@@ -35,13 +35,7 @@ struct DeadLetterRoute: Sendable {
   mutating func giveUp(after patience: Nanoseconds, _ effects: inout Effects<BrokerMessage>) {
     guard let open, effects.now - open.since > patience else { return }
     self.open = nil
-    turn(to: nil, effects)
-  }
-
-  /// Turns to another broker without consuming the draw: recorded seeds depend on the node's count of choices.
-  mutating func turn(to hint: NodeID?, _ effects: Effects<BrokerMessage>) {
-    var scratch = effects
-    line.turn(to: hint, &scratch)
+    line.turn(&effects)
   }
 }
 
@@ -148,7 +142,7 @@ extension Broker {
       let isOwn = response == service?.route?.open.map { .published($0.letter) }
       if isOwn || configuration.defects.contains(.staleDeadLetterConfirm) { finishLetter(&effects) }
     case .notLeader(let hint):
-      service?.route?.turn(to: hint, effects)
+      service?.route?.line.turn(to: hint, &effects)
       service?.route?.open = nil
     case .sessionOpened, .sessionExpired: break  // no session was requested
     }
