@@ -6,7 +6,7 @@ import Text
 enum LogBrokerPreset: String, Hashable, Sendable, CaseIterable {
   /// Settings under which no acknowledged record is lost or skipped.
   case orrery
-  /// The defaults of Apache Kafka, except for durations and sizes, which stay scaled to a run of seconds.
+  /// The defaults of Apache Kafka 4.0, except for durations and sizes, which stay scaled to a run of seconds.
   case kafka
 
   /// The options that concern this family's own clients, and so no system that embeds the log.
@@ -28,6 +28,7 @@ enum LogBrokerPreset: String, Hashable, Sendable, CaseIterable {
     configuration.replicationFactor = 1
     configuration.leastInSync = 1
     configuration.flush = .inBackground
+    configuration.eligibleLeaders = .off
     configuration.cleaning.compaction = .coordinators
     configuration.connections = .ordered
     configuration.consumers.commit = .auto

@@ -39,7 +39,7 @@ struct LogOptionTests {
     #expect(brokers.replicationFactor == 2 && brokers.consumers.reset == .error)
     #expect(brokers.leastInSync == 1 && brokers.flush == .inBackground)
     #expect(brokers.consumers.commit == .auto && brokers.connections == .ordered)
-    #expect(brokers.consumers.group.commitCheck == .generation)
+    #expect(brokers.consumers.group.commitCheck == .generation && brokers.eligibleLeaders == .off)
   }
 
   @Test func `a transactional stage turns the preset's auto-commit off`() throws {
