@@ -35,6 +35,35 @@ struct SlowBatchTests {
     #expect(rules.caveats.waivers.contains { $0.rule == "group-settles" } == isExcused)
   }
 
+  /// A consumer returns to some 400 records, and needs 1 s for 200 of them.
+  ///
+  /// One fetch has fewer by default, and so has each of four partitions.
+  @Test(arguments: [1, 4], [(190, false), (210, true)])
+  func `a full poll that outlasts the interval evicts its consumer`(
+    partitions: Int, poll: (records: Int, isEvicted: Bool)
+  ) throws {
+    let text = """
+      {
+        orrery: 1, name: "test", summary: "A test.",
+        system: {
+          protocol: "log-broker", roles: { broker: 1, controller: 1, consumer: 1, sink: 1 },
+          options: {
+            partitions: \(partitions),
+            consumers: { work: "4800us", poll_interval: "1s", poll_records: \(poll.records) },
+          },
+        },
+        clients: { workload: "log", count: 2, operations: 160, think: ["1ms", "1ms"] },
+        network: { delay: "50us" }, disk: { sync: "100us" },
+        faults: { script: [{ at: "1ms", for: "1s", do: "crash", node: "consumer" }] },
+        phases: { chaos: "1100ms", quiet: "3s" }, check: { eventually: [] },
+      }
+      """
+    let scenario = try Scenario(SourceText(text, file: "test.json5"))
+    let run = try System.logBroker.experiment(for: scenario).run(seed: 1)
+    let evictions = run.outcome.marks.first { $0.name == "poll-overdue" }?.count ?? 0
+    #expect((evictions > 0) == poll.isEvicted)
+  }
+
   @Test func `endless rebalances are a finding, unless a harsh extreme causes them`() throws {
     let text = """
       {

@@ -66,7 +66,7 @@ struct PartitionReader: Sendable {
 
   /// Asks for what comes next, unless it waits for an answer.
   mutating func ask(
-    as request: RequestID, patience: Nanoseconds, failover: Failover?,
+    as request: RequestID, wanting wanted: Int = 1, patience: Nanoseconds, failover: Failover?,
     _ effects: inout Effects<LogMessage>
   ) {
     if let asked, effects.now - asked.at < patience { return }
@@ -77,7 +77,7 @@ struct PartitionReader: Sendable {
     }
     let fetch = FetchRequest(
       id: request, partition: partition, reader: .consumer, offset: position, lastEpoch: lastEpoch,
-      isolation: isolation)
+      isolation: isolation, wanted: wanted)
     effects.send(.fetch(fetch), to: leader)
   }
 

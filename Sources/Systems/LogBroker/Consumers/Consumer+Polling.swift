@@ -17,7 +17,7 @@ extension Consumer {
     let failover = options.defects.contains(.waitsForDeadLeader) ? nil : configuration.failover
     for partition in claims.keys where claims[partition]?.arrived.count ?? 0 < most {
       claims[partition]?.reader.ask(
-        as: requests.next(), patience: patience, failover: failover, &effects)
+        as: requests.next(), wanting: most, patience: patience, failover: failover, &effects)
     }
     beginBatch(&effects)
   }

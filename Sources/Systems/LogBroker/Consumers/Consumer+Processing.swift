@@ -15,17 +15,38 @@ extension Consumer {
     return group.open == nil && session?.isIdle ?? true
   }
 
-  /// Takes some records of one partition.
+  /// Takes what has arrived, up to `poll_records` from all partitions together.
   mutating func beginBatch(_ effects: inout Effects<Message>) {
     let ready = claims.filter { !$0.value.arrived.isEmpty }.map(\.key)
     guard !ready.isEmpty, isReady else { return }
-    let partition = ready[Int(effects.choose().below(UInt64(ready.count)))]
-    let items = (claims[partition]?.arrived ?? []).prefix(options.pollRecords)
-    claims[partition]?.arrived.removeFirst(items.count)
-    batch = Batch(partition: partition, items: items)
+    let first: Int = Int(effects.choose().below(UInt64(ready.count)))
+    var batch: Batch = Batch()
+    var polled: [(partition: PartitionID, items: [PartitionReader.Item])] = []
+    for partition in ready[first...] + ready[..<first] {
+      let room: Int = options.pollRecords - batch.items.count
+      let items: [PartitionReader.Item] = Array((claims[partition]?.arrived ?? []).prefix(room))
+      guard let last = items.last else { break }
+      claims[partition]?.arrived.removeFirst(items.count)
+      polled.append((partition, items))
+      batch.items += items.map { ($0.record, $0.next(in: partition)) }
+      batch.ends.append(last.next(in: partition))
+    }
+    self.batch = batch
+    record(polled, &effects)
+    if handsOff { for end in batch.ends { advance(to: end) } }
+    guard commitsFirst else { return beginRecord(&effects) }
+    commit(batch.ends, &effects)
+  }
+
+  /// Tells the history, the story and the rules what a poll returns.
+  private mutating func record(
+    _ polled: [(partition: PartitionID, items: [PartitionReader.Item])],
+    _ effects: inout Effects<Message>
+  ) {
     client.invoke("poll", key: .none, input: .list([.list([.keyword("poll")])]), &effects)
-    client.complete(.ok(.polled([(partition, Array(items))])), &effects)
-    if let first = items.first, let last = items.last {
+    client.complete(.ok(.polled(polled)), &effects)
+    for (partition, items) in polled {
+      guard let first = items.first, let last = items.last else { continue }
       effects.note(
         """
         \(group.member) polls \(items.map(\.record).inWords) at \
@@ -33,12 +54,12 @@ extension Consumer {
         """)
       effects.observe(.consumer(.polls(partition, from: first.offset)))
     }
-    if handsOff, let last = items.last {
-      claims[partition]?.done = last.next(in: partition)
-      claims[partition]?.isCommitted = false
-    }
-    guard commitsFirst, let last = items.last else { return beginRecord(&effects) }
-    commit([last.next(in: partition)], &effects)
+  }
+
+  /// Takes note that it is done with the records before an offset.
+  mutating func advance(to offset: GroupOffset, isCommitted: Bool = false) {
+    claims[offset.partition]?.done = offset
+    claims[offset.partition]?.isCommitted = isCommitted
   }
 
   /// Works on the next record; back to the poll loop if there is none.
@@ -62,7 +83,7 @@ extension Consumer {
   /// Asks the sink to let the record take effect.
   mutating func applyRecord(_ effects: inout Effects<Message>) {
     if session != nil { return addResult(&effects) }
-    guard let batch, let item = batch.items.first, let sink = configuration.sink else { return }
+    guard let item = batch?.items.first, let sink = configuration.sink else { return }
     let id = requests.next()
     var request = SinkRequest(id: id, intent: item.record.intent)
     switch options.effect {
@@ -70,7 +91,7 @@ extension Consumer {
       let attempt = options.defects.contains(.keyPerAttempt) ? id.number : 0
       request.key = IdempotencyKey(intent: item.record.intent, attempt: attempt)
     case .transaction where !options.defects.contains(.offsetOutside):
-      request.place = item.next(in: batch.partition)
+      request.place = item.next
     // Nothing by which it could be recognised.
     case .counter, .payments, .transaction, .results: break
     }
@@ -96,13 +117,8 @@ extension Consumer {
   mutating func finishRecord(_ effects: inout Effects<Message>) {
     effect = nil
     effects.cancelTimer(Timer.sink)
-    guard let partition = batch?.partition, let item = batch?.items.popFirst() else { return }
-    if session != nil {
-      batch?.done = item.next(in: partition)
-    } else if !commitsFirst, !handsOff {
-      claims[partition]?.done = item.next(in: partition)
-      claims[partition]?.isCommitted = false
-    }
+    guard let item = batch?.items.popFirst() else { return }
+    if session == nil, !commitsFirst, !handsOff { advance(to: item.next) }
     beginRecord(&effects)
   }
 }

@@ -10,8 +10,8 @@ extension Consumer {
 
   /// Keeps what was made of a record until all of its batch is done.
   mutating func addResult(_ effects: inout Effects<Message>) {
-    guard let batch, let record = batch.items.first?.record else { return }
-    self.batch?.results.append((PartitionID(.results, place: batch.partition.place), record))
+    guard let (record, next) = batch?.items.first else { return }
+    batch?.results.append((PartitionID(.results, place: next.partition.place), record))
     finishRecord(&effects)
   }
 
@@ -44,15 +44,15 @@ extension Consumer {
       effects.setTimer(
         Timer.transaction, after: configuration.backoff.afterRefusal(by: effects.choose()))
     case .written:
-      guard let batch, let done = batch.done else { return end(.aborted, &effects) }
+      guard let batch, !batch.results.isEmpty else { return end(.aborted, &effects) }
       if commitsOutside { return end(.committed, &effects) }
       guard let stamp = session?.stamp else { return }
       effects.note(
         """
-        \(group.member) adds \(done.inWords) to its transaction for \
+        \(group.member) adds \(batch.ends.inWords) to its transaction for \
         \(batch.results.map(\.record).inWords), in \(group.generation)
         """)
-      ask(.add(group.generation, [done], to: stamp), &effects)
+      ask(.add(group.generation, batch.ends, to: stamp), &effects)
     case .ready(let outcome, _):
       effects.cancelTimer(Timer.transaction)
       guard outcome == .committed, let batch else { return }
@@ -62,8 +62,7 @@ extension Consumer {
         \(group.member) has committed the results of \(batch.results.map(\.record).inWords); \
         their input offset is \(isCommitted ? "committed too" : "not committed yet")
         """)
-      claims[batch.partition]?.done = batch.done
-      claims[batch.partition]?.isCommitted = isCommitted
+      for end in batch.ends { advance(to: end, isCommitted: isCommitted) }
       self.batch = nil
     case .fenced:
       effects.mark("producer-fenced")

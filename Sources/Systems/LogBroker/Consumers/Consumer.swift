@@ -39,11 +39,12 @@ struct Consumer: StateMachine {
 
   /// What the application works on.
   struct Batch: Sendable {
-    let partition: PartitionID
-    var items: ArraySlice<PartitionReader.Item>
-    /// What was made of the records before, where that goes back to the log, and the place behind them.
+    /// The records that are left, each with the place behind it.
+    var items: ArraySlice<(record: Record, next: GroupOffset)> = []
+    /// The place behind the last record of each partition.
+    var ends: [GroupOffset] = []
+    /// What was made of the records before, where that goes back to the log.
     var results: [RecordSource.Addressed] = []
-    var done: GroupOffset?
   }
 
   let configuration: Configuration

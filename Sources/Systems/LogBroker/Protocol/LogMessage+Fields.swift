@@ -122,6 +122,7 @@ extension FetchRequest: Visitable, CustomStringConvertible {
     case .consumer: visitor.visit(case: 2)
     }
     visitor.visit(isolation.rawValue)
+    visitor.visit(wanted)
   }
 
   var description: String {

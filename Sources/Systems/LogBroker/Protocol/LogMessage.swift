@@ -125,6 +125,8 @@ struct FetchRequest: Hashable, Sendable {
   let lastEpoch: LeaderEpoch
   /// Which records a consumer wants to see.
   var isolation = Isolation.uncommitted
+  /// How many records the requester can use at once; the answer has as many, even above `fetch_records`.
+  var wanted: Int = 1
 }
 
 /// The answer to a fetch.

@@ -208,7 +208,7 @@ extension Broker {
     }
     guard request.offset < bound else { return nil }
     let batches = replicas[place].log.batches(
-      from: request.offset, to: bound, atMost: configuration.fetchSize)
+      from: request.offset, to: bound, atMost: max(configuration.fetchSize, request.wanted))
     return batches.isEmpty ? nil : .batches(batches)
   }
 
