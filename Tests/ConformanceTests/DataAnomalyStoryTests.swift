@@ -62,7 +62,11 @@ struct AnomalousRun: CustomTestStringConvertible, Sendable {
       shows: ["appends record", "acknowledges record", "to which it was reset"],
       seed: 0xf332_ebe5_1dc1_fa33),
     AnomalousRun(
-      .loss, "log-broker/consumers-steady?clients.acks=none&phases.chaos=300ms",
+      .loss,
+      """
+      log-broker/consumers-steady?clients.acks=none&network.loss=0&phases.chaos=600ms\
+      &system.options={replication_factor: 2, reassignment: 'always', balance_interval: '100ms'}
+      """,
       by: "acks: \"none\"",
       shows: ["invokes send", "completes send", "with acks=none tells nobody"]),
     AnomalousRun(

@@ -7,7 +7,12 @@ extension Broker {
   mutating func receive(
     _ request: ProduceRequest, from client: NodeID, _ effects: inout Effects<Message>
   ) {
-    let leader = cluster.partitions[request.partition]?.leader
+    let state: PartitionState? = cluster.partitions[request.partition]
+    // Kafka's producer sends nothing before its metadata names a leader; this one could not learn that it must wait.
+    if request.acknowledgement == .none, incarnation == 0, state?.epoch ?? .zero == .zero {
+      return early.append((request, client))
+    }
+    let leader = state?.leader
     guard let place = place(of: request.partition), replicas[place].leadership != nil else {
       let hint = leader == id ? nil : leader
       return refuse(.notLeader(hint: hint), to: request, of: client, &effects)

@@ -28,6 +28,8 @@ struct Broker: StateMachine {
   var coordinator: GroupCoordinator?
   /// How transactions end, while it leads the partition in which that is kept.
   var transactions: TransactionCoordinator?
+  /// What producers have sent without wanting an answer, to partitions that have had no leader yet.
+  var early: [(request: ProduceRequest, client: NodeID)] = []
 
   /// The release that has written to the disk last; nil if the disk is new.
   private let format: UInt64?
@@ -247,6 +249,9 @@ extension Broker {
     awaitsFormat = false
     takeAndGivePartitions(&effects)
     for place in replicas.indices { obey(place, &effects) }
+    let held: [(request: ProduceRequest, client: NodeID)] = early
+    early = []
+    for (request, client) in held { receive(request, from: client, &effects) }
   }
 
   /// Begins with empty copies of what it has got, and forgets what others have instead.

@@ -14,6 +14,7 @@ extension ClusterMetadata.Command: BinaryCodable, Visitable, CustomStringConvert
     case .reassign(let partition, let target, let version):
       visitor.visit(case: 6, partition, target)
       visitor.visit(version)
+    case .startPartitions: visitor.visit(case: 7)
     }
   }
 
@@ -30,6 +31,7 @@ extension ClusterMetadata.Command: BinaryCodable, Visitable, CustomStringConvert
     case 6:
       self = .reassign(
         try PartitionID(from: &reader), to: try reader.readList(), after: try reader.readNumber())
+    case 7: self = .startPartitions
     default: throw reader.failure("a change of the cluster's metadata")
     }
   }
@@ -44,6 +46,7 @@ extension ClusterMetadata.Command: BinaryCodable, Visitable, CustomStringConvert
     case .alterInSync(let proposal):
       "set the ISR of \(proposal.partition) to \(proposal.members.map(\.node).asSet)"
     case .electPreferred: "elect preferred leaders"
+    case .startPartitions: "start the partitions without their missing replicas"
     case .reassign(let partition, let target, _):
       "reassign \(partition) to \(Sentence.list(target.map(\.description)))"
     }

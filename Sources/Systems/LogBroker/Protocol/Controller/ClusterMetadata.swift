@@ -21,6 +21,8 @@ struct ClusterMetadata: ReplicatedApplication {
     case electPreferred
     /// Other brokers shall have a partition, whose version was this.
     case reassign(PartitionID, to: [NodeID], after: UInt64)
+    /// The partitions that still wait for some replica shall start without it.
+    case startPartitions
   }
 
   /// Nothing is asked; brokers are told.
@@ -41,16 +43,14 @@ struct ClusterMetadata: ReplicatedApplication {
 
   init() {}
 
-  /// Creates the partitions; every controller must do so before the first command.
+  /// Assigns the partitions to brokers; every controller must do so before the first command.
   mutating func create(_ configuration: BrokerConfiguration) {
     least = configuration.leastInSync
     isUncleanAllowed = configuration.uncleanElection == .allowed
     eligibleLeaders = configuration.eligibleLeaders
     defects = configuration.defects
     for partition in configuration.partitions {
-      let replicas = configuration.replicas(of: partition)
-      // They are all empty, so any of them has everything.
-      image.partitions[partition] = PartitionState(replicas: replicas, eligible: replicas)
+      image.partitions[partition] = PartitionState(replicas: configuration.replicas(of: partition))
     }
   }
 
@@ -77,6 +77,7 @@ struct ClusterMetadata: ReplicatedApplication {
       electLeaders()
     case .alterInSync(let proposal): alter(proposal)
     case .electPreferred: electPreferred()
+    case .startPartitions: startPartitions()
     case .reassign(let partition, let target, let version):
       reassign(partition, to: target, after: version)
     }
@@ -168,7 +169,10 @@ extension ClusterMetadata {
       guard var state = image.partitions[partition], state.leader == nil else { continue }
       let live = state.replicas.filter { image.isActive($0) }
       let isNobodyLeft = state.inSync.isEmpty && state.eligible.isEmpty
-      if let heir = live.first(where: { state.inSync.contains($0) }) {
+      if state.epoch == .zero {
+        guard live == state.replicas else { continue }
+        start(&state)
+      } else if let heir = live.first(where: { state.inSync.contains($0) }) {
         appoint(heir, &state)
       } else if let heir = live.first(where: { state.eligible.contains($0) }) {
         set(&state, inSync: [heir])
@@ -184,6 +188,30 @@ extension ClusterMetadata {
       }
       replace(partition, by: state)
     }
+  }
+
+  /// The partitions that have had no leader yet, and could start on some of their replicas.
+  var unstarted: [PartitionID] {
+    image.partitions.filter { _, state in
+      state.epoch == .zero && state.replicas.contains(where: image.isActive)
+    }.map(\.key)
+  }
+
+  private mutating func startPartitions() {
+    for partition in unstarted {
+      guard var state = image.partitions[partition] else { continue }
+      start(&state)
+      image.version += 1
+      replace(partition, by: state)
+    }
+  }
+
+  /// Starts a partition as Kafka creates one: its active replicas are in sync, and the first of them leads.
+  private func start(_ state: inout PartitionState) {
+    // They are all empty, so any of them has everything.
+    state.eligible = state.replicas
+    set(&state, inSync: state.replicas.filter(image.isActive))
+    appoint(state.inSync[0], &state)
   }
 
   private func appoint(

@@ -27,6 +27,8 @@ struct Controller: EmbeddingHost {
   private var heard = SortedMap<NodeID, LocalTime>()
   /// The version of the metadata that each broker had then.
   private var seen = SortedMap<NodeID, UInt64>()
+  /// When it began to lead, or last let a broker join.
+  private var joinedAt: LocalTime = LocalTime(nanoseconds: 0)
   /// The term in which it leads.
   private var term: RaftTerm?
   /// The latest version that it told anybody of.
@@ -82,7 +84,9 @@ struct Controller: EmbeddingHost {
   ) throws(InvariantViolation) {
     switch timer {
     case .inner(let timer): try embedded.timerFired(.inner(timer), &effects)
-    case .own(.sessions): fenceTheSilent(&effects)
+    case .own(.sessions):
+      fenceTheSilent(&effects)
+      startWithoutTheMissing(&effects)
     case .own(.balance):
       if !raft.application.unbalanced.isEmpty { propose(.electPreferred, &effects) }
       if effects.now < configuration.reassignmentsEnd { movePartition(&effects) }
@@ -121,7 +125,7 @@ struct Controller: EmbeddingHost {
     }
     let ledTerm = raft.isLeading ? raft.term : nil
     if ledTerm != term {
-      term = ledTerm
+      (term, joinedAt) = (ledTerm, effects.now)
       // No broker is silent for longer than we listen.
       for node in configuration.brokers.nodes { heard[node] = effects.now }
       if term != nil { for timer in [Watch.sessions, .balance] { set(timer, &effects) } }
@@ -162,6 +166,7 @@ extension Controller {
       guard let known = image.brokers[broker], known.epoch == heartbeat.epoch else { return }
       heard[broker] = effects.now
       guard known.isFenced, heartbeat.seen == image.version else { return }
+      joinedAt = effects.now
       propose(.unfence(broker, known.epoch), &effects)
     case .controllers, .cluster, .produce, .produced, .fetch, .fetched, .transaction, .transacted,
       .marker, .marked, .group, .grouped, .apply, .applied, .framed, .reset:
@@ -192,6 +197,13 @@ extension Controller {
         """)
       propose(.fence(node, broker.epoch), &effects)
     }
+  }
+
+  /// Stops waiting for the replicas of new partitions once no broker has joined for a session.
+  private mutating func startWithoutTheMissing(_ effects: inout Effects<Message>) {
+    guard effects.now - joinedAt > configuration.session, !raft.application.unstarted.isEmpty
+    else { return }
+    propose(.startPartitions, &effects)
   }
 
   /// Who leads the controllers, for all we know.
