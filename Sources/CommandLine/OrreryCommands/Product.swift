@@ -1,4 +1,5 @@
 import Exploration
+import OrreryBase
 import OrreryExhaustion
 import OrreryLinux
 import OrreryPlatform
@@ -36,7 +37,7 @@ struct Product: Sendable {
     guard allScenarios().isEmpty else {
       return "\(Program.name) list shows the scenarios below \(folder)/"
     }
-    let others = isFolderGiven || ScenarioFile.isFolder(folder) ? "" : " or \(installed)/"
+    let others = isFolderGiven || UserPath.isFolder(folder) ? "" : " or \(installed)/"
     return "there are no scenarios in \(folder)/\(others)\n  --scenarios DIR says where they are"
   }
 
@@ -71,9 +72,9 @@ struct Product: Sendable {
       isOfState ? StateFolder.path(seenAs: reference) : reference, reference,
       "\(folder)/\(reference)", "\(folder)/\(reference).json5",
     ]
-    if let path = candidates.first(where: ScenarioFile.isFile) { return path }
-    guard !ScenarioFile.isFolder(reference) else { return nil }
-    return scenarioNames.first { $0.split(separator: "/").last.map(String.init) == reference }
+    if let path = candidates.first(where: UserPath.isFile) { return path }
+    guard !UserPath.isFolder(reference) else { return nil }
+    return scenarioNames.first { $0.fileName == reference }
       .map { "\(folder)/\($0).json5" }
   }
 

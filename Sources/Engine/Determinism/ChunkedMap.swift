@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// A map in key order for many entries whose keys do not arrive in order.
 ///
 /// An insertion into a `SortedMap` moves every later entry. Here it moves those of one chunk.
@@ -40,12 +42,7 @@ public struct ChunkedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable 
   public var values: some Sequence<Value> { chunks.lazy.flatMap { $0.values } }
 
   private func chunk(of key: Key) -> Int {
-    var (low, high) = (0, bounds.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if bounds[middle] <= key { low = middle + 1 } else { high = middle }
-    }
-    return low
+    bounds.partitioningIndex { $0 > key }
   }
 
   /// Counts what has changed in a chunk, and splits it if it is full.

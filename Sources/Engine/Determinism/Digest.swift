@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// A running 64-bit fingerprint of everything that happened so far.
 ///
 /// Two runs with equal digests did the same; once two runs differ, their digests differ from then
@@ -73,8 +75,7 @@ public protocol Digestible {
 extension Digest: CustomStringConvertible {
   /// Sixteen hexadecimal digits.
   public var description: String {
-    let digits = String(value, radix: 16)
-    return String(repeating: "0", count: 16 - digits.count) + digits
+    String(value, width: 16, radix: 16)
   }
 }
 
@@ -85,14 +86,10 @@ extension Digest: CustomStringConvertible {
 public func firstDivergence(
   _ left: some RandomAccessCollection<UInt64>, _ right: some RandomAccessCollection<UInt64>
 ) -> Int? {
-  var low = 0
-  var high = Swift.min(left.count, right.count)
-  let shared = high
-  while low < high {
-    let middle = (low + high) / 2
-    let leftIndex = left.index(left.startIndex, offsetBy: middle)
-    let rightIndex = right.index(right.startIndex, offsetBy: middle)
-    if left[leftIndex] == right[rightIndex] { low = middle + 1 } else { high = middle }
+  let shared: Int = Swift.min(left.count, right.count)
+  let low: Int = (0..<shared).partitioningIndex {
+    left[left.index(left.startIndex, offsetBy: $0)]
+      != right[right.index(right.startIndex, offsetBy: $0)]
   }
   return low < shared ? low : nil
 }

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// A span of time in whole nanoseconds; may be negative.
 ///
 /// Eight bytes and integer arithmetic: `Swift.Duration` is twice the size and slower in hot loops.
@@ -51,8 +53,7 @@ extension Nanoseconds: CustomStringConvertible {
   public var description: String {
     let sign = count < 0 ? "-" : ""
     let microseconds = count.magnitude / 1_000
-    let fraction = String(microseconds % 1_000)
-    let padding = String(repeating: "0", count: 3 - fraction.count)
-    return "\(sign)\(microseconds / 1_000).\(padding)\(fraction) ms"
+    let fraction = String(microseconds % 1_000, width: 3)
+    return "\(sign)\(microseconds / 1_000).\(fraction) ms"
   }
 }

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// A map that iterates in key order: a sorted array of keys beside an array of values.
 ///
 /// Look-up is O(log n); insertion moves what lies behind it. Meant for up to a few thousand keys,
@@ -118,13 +120,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
 
   /// The position of the first key that is not below the given one.
   private func lowerBound(of key: Key) -> Int {
-    var low = 0
-    var high = keys.count
-    while low < high {
-      let middle = (low + high) / 2
-      if keys[middle] < key { low = middle + 1 } else { high = middle }
-    }
-    return low
+    keys.partitioningIndex { $0 >= key }
   }
 }
 

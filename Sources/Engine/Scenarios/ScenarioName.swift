@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 extension StrictValue {
@@ -9,10 +10,9 @@ extension StrictValue {
       refused.contains($0.properties.generalCategory) || $0.properties.isBidiControl
     }
     guard let culprit else { return name }
-    let digits = String(culprit.value, radix: 16, uppercase: true)
-    let padding = String(repeating: "0", count: 4 - digits.count)
+    let digits = String(culprit.value, width: 4, radix: 16, uppercase: true)
     throw failure(
-      "\(label) must not contain the control character U+\(padding)\(digits)",
+      "\(label) must not contain the control character U+\(digits)",
       hint: "a name is one line of text, such as \"raft/swarm\"")
   }
 }

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Text from a file that is safe to print: control characters, which could steer a terminal, are
 /// escaped.
 public struct PrintableText: CustomStringConvertible {
@@ -26,7 +28,6 @@ extension Unicode.Scalar {
 
   /// The escape of JSON; for scalars of the basic plane only.
   package var escape: String {
-    let digits = String(value, radix: 16)
-    return "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
+    "\\u" + String(value, width: 4, radix: 16)
   }
 }

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// An argument of a printed command, quoted so that a shell passes it on unchanged.
 public struct ShellWord: CustomStringConvertible {
   /// The argument as it is typed, on one line.
@@ -12,7 +14,7 @@ public struct ShellWord: CustomStringConvertible {
       // Single quotes have no escapes, and the escapes of a log would change the argument.
       description = "$'\(text.utf8.map(Self.escaped).joined())'"
     } else {
-      description = "'\(scalars.map { $0 == "'" ? #"'\''"# : String($0) }.joined())'"
+      description = text.shellQuoted
     }
   }
 

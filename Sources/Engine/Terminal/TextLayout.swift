@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Arranges plain text for a fixed-width screen; colour is added afterwards, as it takes no room.
 public enum TextLayout {
   /// The first items of a list, and in place of the others how many there are.
@@ -30,15 +32,7 @@ public enum TextLayout {
 
   /// Fills lines with words, which may themselves contain blanks and are never broken.
   public static func wrap(words: [String], width: Int) -> [String] {
-    var lines: [String] = []
-    for word in words {
-      if let last = lines.last, last.count + 1 + word.count <= width {
-        lines[lines.count - 1] = "\(last) \(word)"
-      } else {
-        lines.append(word)
-      }
-    }
-    return lines
+    words.wrapped(to: width)
   }
 
   /// Fills lines with items behind commas, which are never broken.
@@ -103,6 +97,6 @@ public enum TextLayout {
 extension String {
   /// The text without blanks at its end.
   public var trimmingBlanks: String {
-    String(reversed().drop { $0 == " " }.reversed())
+    String(trimmingSuffix { $0 == " " })
   }
 }

@@ -34,12 +34,6 @@ extension String {
     has(part) ? firstRange(of: part).map { String(self[$0.upperBound...]) } : nil
   }
 
-  /// The string without spaces and control characters at either end.
-  package var trimmed: String {
-    let bytes: [UInt8] = utf8.drop { $0 <= 32 }.reversed().drop { $0 <= 32 }.reversed()
-    return String(decoding: bytes, as: UTF8.self)
-  }
-
   /// The string without a terminal's control sequences, such as those for colours.
   package var withoutColors: String {
     guard utf8.contains(0x1b) else { return self }

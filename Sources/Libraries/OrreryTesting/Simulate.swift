@@ -1,4 +1,5 @@
 public import Exploration
+import OrreryBase
 import OrreryPlatform
 import OrreryReplay
 public import ProtocolKit
@@ -118,7 +119,6 @@ public func simulate(
 
 /// The nearest folder above a file that has a manifest; the current one if none has.
 private func packageRoot(of file: String) -> String {
-  let folders = sequence(first: file[...]) { path in path.lastIndex(of: "/").map { path[..<$0] } }
-  return folders.first { FileManager.default.fileExists(atPath: "\($0)/Package.swift") }
-    .map(String.init) ?? "."
+  let folders = sequence(first: file, next: \.parentFolder)
+  return folders.first { FileManager.default.fileExists(atPath: "\($0)/Package.swift") } ?? "."
 }

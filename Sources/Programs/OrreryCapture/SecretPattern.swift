@@ -1,3 +1,4 @@
+import OrreryBase
 import struct OrreryPlatform.Data
 
 /// Matches one secret, as it is or escaped for a URL, a string literal, XML, SQL or a shell.
@@ -100,10 +101,7 @@ struct SecretPattern: Hashable, Sendable {
     all += named[scalar] ?? []
     for isUpper in [false, true] {
       func hex(_ numbers: [Int], after prefix: String, width: Int = 2) -> String {
-        numbers.map { (number: Int) -> String in
-          let digits: String = String(number, radix: 16, uppercase: isUpper)
-          return prefix + String(repeating: "0", count: max(0, width - digits.count)) + digits
-        }.joined()
+        numbers.map { prefix + String($0, width: width, radix: 16, uppercase: isUpper) }.joined()
       }
       all += ["%", "%25", "\\x"].map { hex(bytes, after: $0) }
       all += [hex(units, after: "\\x"), hex(units, after: "\\u", width: 4)]

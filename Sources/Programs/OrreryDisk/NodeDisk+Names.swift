@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryLinux
 import OrreryCapture
 import OrreryPlatform
@@ -130,7 +131,7 @@ extension NodeDisk {
 
   /// Notes a change of a name in its folder, and in the file that has the name now.
   private func touch(_ path: String, at stamp: DiskStamp) {
-    let folder: Substring = path.lastIndex(of: "/").map { path[..<$0] } ?? "."
+    let folder: String = path.parentFolder ?? "."
     file(at: String(folder))?.modified = time.wall
     guard let file = file(at: path) else { return }
     file.name = path

@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 package import OrreryLinux
 package import OrreryPlatform
 

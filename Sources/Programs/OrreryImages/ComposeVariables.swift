@@ -46,7 +46,7 @@ package struct ComposeVariables: Hashable, Sendable {
   }
 
   /// Whether a file has a name such as `.env`, `db.env` or `.env.production`.
-  package static func isFile(named name: Substring) -> Bool {
+  package static func isFile(named name: String) -> Bool {
     name.hasSuffix(".env") || name.hasPrefix(".env.")
   }
 

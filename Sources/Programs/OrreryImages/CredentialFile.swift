@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 
@@ -54,7 +55,7 @@ package enum CredentialFile {
     guard let name = parts.last else { return nil }
     let pieces: [Substring] = name.utf8.split(separator: UInt8(ascii: ".")).map(Substring.init)
     let ending: Substring? = pieces.dropFirst().last
-    if ComposeVariables.isFile(named: name) {
+    if ComposeVariables.isFile(named: String(name)) {
       self = .variables
       return
     }
@@ -83,7 +84,7 @@ package enum CredentialFile {
   }
 
   /// Returns the secrets in the first bytes of such a file, whose last path component is `name`.
-  package func secrets(in bytes: [UInt8], named name: Substring) -> [String] {
+  package func secrets(in bytes: [UInt8], named name: String) -> [String] {
     let text: String = SecretValues.text(of: bytes)
     guard !text.utf8.contains(0) else { return [] }
     let named: [NamedSecret] = NamedSecret.all(inSettings: text)
@@ -136,7 +137,7 @@ package enum CredentialFile {
   }
 
   /// The passwords of the two common formats that put no sign between a name and its value.
-  private static func positional(in text: String, named name: Substring) -> [String] {
+  private static func positional(in text: String, named name: String) -> [String] {
     if name.hasSuffix("netrc") {
       let words: [Substring] = text.split(whereSeparator: \.isWhitespace)
       return zip(words, words.dropFirst()).filter { $0.0 == "password" }.map {
@@ -151,7 +152,7 @@ package enum CredentialFile {
   }
 
   /// The lines of a private key in PEM, or the one line of a file such as `master.key`.
-  private static func privateKey(in text: String, named name: Substring) -> [String] {
+  private static func privateKey(in text: String, named name: String) -> [String] {
     guard name.hasSuffix(".key") || name.hasSuffix(".pem") || name.hasPrefix("id_") else {
       return []
     }

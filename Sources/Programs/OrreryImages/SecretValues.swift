@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 
@@ -148,8 +149,6 @@ package enum SecretValues {
   }
 
   static func trimmed(_ text: Substring, of characters: String) -> String {
-    var rest: Substring = text.drop { characters.contains($0) }
-    while let last = rest.last, characters.contains(last) { rest.removeLast() }
-    return String(rest)
+    String(text.trimming(while: characters.contains))
   }
 }

@@ -69,7 +69,7 @@ package struct SecretVariable: Hashable, Sendable {
     -> [(file: String, name: String, value: String)]
   {
     let files: [String] = FileTree.names(in: folder).filter {
-      ComposeVariables.isFile(named: $0[...])
+      ComposeVariables.isFile(named: $0)
     }
     // Loaders differ in what one file may refer to; here it is the variables of the files before it.
     var variables: ComposeVariables = ComposeVariables()

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Recognises the commands of Gradle that run tests.
 package enum GradleCommand {
   /// The Gradle options that take a value as the next argument, which must not be mistaken for a task, as `test` in
@@ -10,7 +12,7 @@ package enum GradleCommand {
 
   /// Whether a command, which is not empty, starts Gradle with a task that runs tests.
   package static func runsTests(_ command: [String]) -> Bool {
-    ["gradle", "gradlew"].contains(command[0].programName)
+    ["gradle", "gradlew"].contains(command[0].fileName)
       && !command.contains(where: queries.contains)
       && taskPlaces(in: command).contains { place in
         Gradle.isTestTask(command[place]) || ["check", "build"].contains(name(of: command[place]))

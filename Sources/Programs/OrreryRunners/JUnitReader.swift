@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 package import OrreryCapture
 package import ProtocolKit
 import Text

@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// One line of a test program's log, without colours, prepared for all runners to read.

@@ -1,3 +1,4 @@
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -58,11 +59,7 @@ enum ReportMatching {
       ? [[]] : words.indices.map { words[$0...] } + words.indices.dropFirst().map { words[..<$0] }
     return parts.flatMap { part -> [Int] in
       let key: String = part.joined(separator: " ")
-      var (low, high): (Int, Int) = (0, byName.count)
-      while low < high {
-        let middle: Int = (low + high) / 2
-        if byName[middle].key < key { low = middle + 1 } else { high = middle }
-      }
+      let low: Int = byName.partitioningIndex { $0.key >= key }
       return byName[low...].prefix(mostNamesakes).prefix { $0.key == key }.map(\.index)
     }
   }

@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// A test runner such as pytest, as a reader of its output.

@@ -34,8 +34,3 @@ package enum RunnerCommands {
       ?? command
   }
 }
-
-extension String {
-  /// The last component of a path, by which a program is recognised.
-  var programName: String { String(split(separator: "/").last ?? "") }
-}

@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryCapture
 import ProtocolKit
 import Text
@@ -83,7 +84,7 @@ package struct TestAssertion {
     let name: String = Self.shortName(of: test)
     let parts: [Substring] = test.split(separator: "::")
     let title: String = parts.dropFirst().joined(separator: ".")
-    let file: String = String(parts.first?.split(separator: "/").last ?? "")
+    let file: String = parts.first?.fileName ?? ""
     return lines.indices.compactMap { start in
       guard lines[start].has(name), Runners.isHeading(lines[start]), names(name, in: lines[start])
       else { return nil }

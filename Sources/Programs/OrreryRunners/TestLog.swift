@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 package import OrreryCapture
 import Text
 

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryCapture
 import ProtocolKit
 import Text
@@ -53,11 +54,7 @@ struct TestNames {
 
   /// Finds a test among those of its name, which are sorted; a loop may give thousands of tests one name.
   private static func find(_ id: TestID, among all: [Known]) -> Known? {
-    var (low, high): (Int, Int) = (0, all.count)
-    while low < high {
-      let middle: Int = (low + high) / 2
-      if all[middle].id < id { low = middle + 1 } else { high = middle }
-    }
+    let low: Int = all.partitioningIndex { $0.id >= id }
     return all[low...].first.flatMap { $0.id == id ? $0 : nil }
   }
 

@@ -1,3 +1,4 @@
+import OrreryBase
 import Reporting
 import Determinism
 import Exploration
@@ -117,7 +118,7 @@ struct CapturedRun {
     // What a worker reports about a job is no request.
     guard !isServer(call.node) else { return [] }
     let all: [CapturedMessage] = requests[call.node]
-    return all[all.partitionPoint { call.begins <= $0.sent }...].prefix {
+    return all[all.partitioningIndex { call.begins <= $0.sent }...].prefix {
       $0.sent < call.ends ?? end
     }
   }

@@ -1,3 +1,4 @@
+import OrreryBase
 import Reporting
 import Determinism
 import Exploration
@@ -172,7 +173,7 @@ extension ServerStory {
         }
       }
       .map { $0.call + ($0.hasTimeout ? "" : " without a timeout") }
-      let kinds: [String] = rest.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+      let kinds: [String] = rest.withoutRepeats
       let counted: [String] = kinds.prefix(Self.mostWaitKinds).map { kind in
         let count: Int = rest.count { $0 == kind }
         return count == 1 ? kind : "\(kind) (\(count) threads)"

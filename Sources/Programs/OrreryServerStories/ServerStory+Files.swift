@@ -1,3 +1,4 @@
+import OrreryBase
 import Reporting
 import OrreryCapture
 import ProtocolKit
@@ -23,9 +24,8 @@ extension ServerStory {
         $0.text.split { !$0.isLetter && !$0.isNumber && !"._-".contains($0) }
       })
     for write in run.capture.disk(of: node).writes.reversed() {
-      guard case .lost(let loss) = write.fate, let name = write.file.name.split(separator: "/").last
-      else { continue }
-      if words.contains(name) { return (node, write, loss) }
+      guard case .lost(let loss) = write.fate else { continue }
+      if words.contains(write.file.name.fileName[...]) { return (node, write, loss) }
     }
     return nil
   }

@@ -1,6 +1,7 @@
 import Determinism
 import Exploration
 import Histories
+import OrreryBase
 import OrreryCapture
 import ProtocolKit
 import Simulation
@@ -84,23 +85,11 @@ struct TestHistory {
       })
     else { return nil }
     return known.map { time in
-      let later: Int = own.partitionPoint { $0.time > time - origin }
+      let later: Int = own.partitioningIndex { $0.time > time - origin }
       return (mark.node, own[max(0, later - 1)].event)
     }
   }
 
   /// Within a step, each reading of a clock is a little later than the one before.
   private static let clockTolerance: Nanoseconds = .milliseconds(10)
-}
-
-extension Array {
-  /// The first index whose element satisfies a condition that holds for all later ones too; `count` if none does.
-  func partitionPoint(where isLater: (Element) -> Bool) -> Int {
-    var (low, high): (Int, Int) = (0, count)
-    while low < high {
-      let middle: Int = (low + high) / 2
-      if isLater(self[middle]) { high = middle } else { low = middle + 1 }
-    }
-    return low
-  }
 }

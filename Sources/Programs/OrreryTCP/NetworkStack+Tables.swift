@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 
@@ -41,8 +42,7 @@ extension NetworkStack {
   }
 
   private static func hex(_ value: some BinaryInteger, width: Int) -> String {
-    let digits = String(value, radix: 16, uppercase: true)
-    return String(repeating: "0", count: max(0, width - digits.count)) + digits
+    String(value, width: width, radix: 16, uppercase: true)
   }
 
   private static func right(_ value: some CustomStringConvertible, in width: Int) -> String {

@@ -1,4 +1,5 @@
 public import Histories
+import OrreryBase
 
 /// Large valid histories with distinct values, to measure checkers by.
 ///
@@ -60,11 +61,7 @@ public enum LargeHistories {
       guard case .integer(let priority) = invocation.input else {
         return priorities.popLast().map { .integer($0) } ?? .none
       }
-      var (low, high) = (0, priorities.count)
-      while low < high {
-        let middle = (low + high) / 2
-        if priorities[middle] < priority { low = middle + 1 } else { high = middle }
-      }
+      let low: Int = priorities.partitioningIndex { $0 >= priority }
       priorities.insert(priority, at: low)
       return .none
     }

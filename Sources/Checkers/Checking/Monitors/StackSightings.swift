@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// The sightings of values in a stack that happen while the value itself has to be there.
 ///
 /// Such a sighting minds only other values: it wants a cell that its own value alone covers.
@@ -59,12 +61,7 @@ struct StackSightings {
 
   /// The first of some sightings that begins behind a cell.
   private func firstPlace(after cell: Int, in places: Range<Int>) -> Int {
-    var (low, high) = (places.lowerBound, places.upperBound)
-    while low < high {
-      let middle = (low + high) / 2
-      if firstCells[middle] <= cell { low = middle + 1 } else { high = middle }
-    }
-    return low
+    places.partitioningIndex { firstCells[$0] > cell }
   }
 
   private mutating func add(_ number: Int, to cells: Range<Int>) {

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Where the events of a history stand in its file.
 public struct EventPlaces: Sendable {
   let source: SourceText
@@ -53,11 +55,7 @@ public struct EventLocator: Sendable {
     }
     guard places.offsets.indices.contains(event) else { return nil }
     let offset = places.offsets[event]
-    var (low, high) = (0, lineStarts.count)
-    while high - low > 1 {
-      let middle = (low + high) / 2
-      if lineStarts[middle] <= offset { low = middle } else { high = middle }
-    }
+    let low: Int = max(0, lineStarts.partitioningIndex { $0 > offset } - 1)
     let column = characters(before: offset) - characters(before: lineStarts[low])
     let hasLines = !places.isTranscript
     return Place(

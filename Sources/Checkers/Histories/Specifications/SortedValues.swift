@@ -1,14 +1,10 @@
+import OrreryBase
+
 /// Values in order, which is how states keep a set or a bag so that equal contents are equal states.
 extension [Value] {
   /// Where a value is, or belongs, in ascending values.
   func sortedPlace(of value: Value) -> Int {
-    var low = 0
-    var high = count
-    while low < high {
-      let middle = (low + high) / 2
-      if self[middle].precedes(value) { low = middle + 1 } else { high = middle }
-    }
-    return low
+    partitioningIndex { !$0.precedes(value) }
   }
 
   /// Whether ascending values have this one among them.

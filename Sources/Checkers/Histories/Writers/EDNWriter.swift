@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 
 /// Writes events as Jepsen prints them, one map on each line.
 struct EDNWriter {
@@ -75,8 +76,7 @@ struct EDNWriter {
       case "\t": result += "\\t"
       case "\r": result += "\\r"
       case _ where isControl(scalar):
-        let digits = String(scalar.value, radix: 16)
-        result += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
+        result += "\\u" + String(scalar.value, width: 4, radix: 16)
       default: result.unicodeScalars.append(scalar)
       }
     }

@@ -1,6 +1,7 @@
 import Checking
 import Determinism
 import Histories
+import OrreryBase
 
 extension Checker {
   /// A write that timed out takes effect before whatever is asked afterwards, or never.

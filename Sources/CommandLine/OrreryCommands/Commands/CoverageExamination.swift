@@ -72,7 +72,7 @@ struct CoverageExamination {
   ) throws(CommandFailure) -> [(name: String, gap: String)] {
     let files = Set(paths.map { OutputFile.folder(of: $0) + exemptionFile })
     var exemptions: [(name: String, gap: String)] = []
-    for file in files.sorted() where ScenarioFile.isFile(file) {
+    for file in files.sorted() where UserPath.isFile(file) {
       let text = String(decoding: try ScenarioFile.read(file), as: UTF8.self)
       let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
       for (place, line) in lines.enumerated() where !line.hasPrefix("#") {

@@ -16,7 +16,7 @@ struct GoldenFile {
     let whole: String = GoldenTrace.fileName(scenario: scenario, seed: seed)
     let short: String = GoldenTrace.fileName(scenario: scenario.fitForFileName, seed: seed)
     // Earlier versions used the whole name wherever it fitted.
-    return "\(Self.folder)/\(ScenarioFile.isFile("\(Self.folder)/\(whole)") ? whole : short)"
+    return "\(Self.folder)/\(UserPath.isFile("\(Self.folder)/\(whole)") ? whole : short)"
   }
 
   /// What was recorded, or nil if nothing was.

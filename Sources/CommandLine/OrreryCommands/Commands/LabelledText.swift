@@ -1,3 +1,4 @@
+import OrreryBase
 import Reporting
 import Terminal
 

@@ -1,3 +1,4 @@
+import OrreryBase
 import Terminal
 import OrreryPlatform
 
@@ -47,7 +48,7 @@ enum OutputFile {
     guard path != "-" else { return }
     try prepareFolder(of: path, as: role)
     try withFolder(of: path) { file in
-      guard !ScenarioFile.isFolder(path) else { throw SystemFailure(code: EISDIR) }
+      guard !UserPath.isFolder(path) else { throw SystemFailure(code: EISDIR) }
       let status =
         switch try destination(of: file.path) {
         case .file(let target): access(folder(of: target), W_OK)
@@ -89,7 +90,7 @@ enum OutputFile {
   private static func destination(of path: String) throws -> Destination {
     var path = path
     for _ in 0..<40 {
-      if let number = Int32(path.split(separator: "/").last ?? ""),
+      if let number = Int32(path.fileName),
         isSameFile(folder(of: path), OwnProcess.descriptorFolder)
       {
         return .descriptor(number)
@@ -113,7 +114,7 @@ enum OutputFile {
 
   /// The folder of a path, with its final slash.
   static func folder(of path: String) -> String {
-    path.lastIndex(of: "/").map { String(path[...$0]) } ?? "./"
+    path.contains("/") ? path.folderPrefix : "./"
   }
 
   private static func isSameFile(_ one: String, _ other: String) -> Bool {

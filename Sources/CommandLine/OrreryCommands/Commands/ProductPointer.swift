@@ -1,3 +1,4 @@
+import OrreryPlatform
 import SystemKit
 import Terminal
 import Text
@@ -100,7 +101,7 @@ extension Product {
   /// What to try for a name that is no scenario's, in one or more lines.
   func advice(aboutMissingScenario reference: String) -> [String] {
     let names: [String] = scenarioNames
-    if ScenarioFile.isFile(reference + ".json5") { return ["did you mean \"\(reference).json5\"?"] }
+    if UserPath.isFile(reference + ".json5") { return ["did you mean \"\(reference).json5\"?"] }
     if let at = reference.lastIndex(of: "@"), path(ofScenario: String(reference[..<at])) != nil {
       let isSeed: Bool = (try? RunReference(reference)) != nil
       return [

@@ -187,7 +187,7 @@ struct ScenarioFile {
   static func read(
     _ path: String, as role: String = FileClaims.input
   ) throws(CommandFailure) -> [UInt8] {
-    guard !isFolder(path) else {
+    guard !UserPath.isFolder(path) else {
       throw CommandFailure(badInput: "\(Program.name): cannot read \(path): it is a folder\n")
     }
     guard let data = FileManager.default.contents(atPath: path) else {
@@ -202,7 +202,7 @@ struct ScenarioFile {
     of reference: String, in product: Product
   ) throws(CommandFailure) -> String {
     if let path = product.path(ofScenario: reference) { return path }
-    guard isFolder(reference) else {
+    guard UserPath.isFolder(reference) else {
       throw CommandFailure(
         badInput: "\(Program.name): no scenario \"\(reference)\"\n"
           + product.advice(aboutMissingScenario: reference).indentedLines)
@@ -210,15 +210,6 @@ struct ScenarioFile {
     throw CommandFailure(
       badInput: "\(Program.name): \(reference) is a folder, not a scenario\n"
         + "  \(Program.name) list shows the scenarios below \(product.folder)/\n")
-  }
-
-  static func isFile(_ path: String) -> Bool {
-    FileManager.default.fileExists(atPath: path) && !isFolder(path)
-  }
-
-  static func isFolder(_ path: String) -> Bool {
-    var status = stat()
-    return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
   }
 }
 

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryImport
 import OrreryPlatform
 import Scenarios
@@ -28,7 +29,7 @@ extension ScenarioFile {
     addingFilesTo bytes: inout [UInt8]
   ) throws(ScenarioError) -> ProductScenario {
     let path: String = source.file
-    let folder: Substring = path.lastIndex(of: "/").map { path[...$0] } ?? ""
+    let folder: String = path.folderPrefix
     return try ProductScenario(document, of: source, overrides: overrides, resolving: resolve) {
       (name, value) throws(ScenarioError) in
       let isBeside: Bool = value.span.origin?.file == path && !name.hasPrefix("/")

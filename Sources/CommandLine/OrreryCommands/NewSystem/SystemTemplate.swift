@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// A package with a system of its own: the example of the tutorial, under another name.
 struct SystemTemplate {
   /// A file of the package.
@@ -71,7 +73,7 @@ enum OrreryDependency: Hashable {
     switch self {
     case .folder: return "orrery"
     case .repository(let url, _):
-      let last = url.split(separator: "/").last.map(String.init) ?? url
+      let last = url.fileName
       return last.hasSuffix(".git") ? String(last.dropLast(4)) : last
     }
   }

@@ -1,4 +1,6 @@
+import OrreryBase
 import OrreryImages
+import OrreryPlatform
 import Terminal
 import Text
 
@@ -86,26 +88,26 @@ struct Dockerfile {
       let stage: Dockerfile? = stages.last { $0.name == from }?.stage
       // What an earlier stage has copied from the context comes along with the folder that holds it.
       copies += (stage?.copies ?? []).compactMap { copy in
-        let folder: String = UserPath.normalized(operand)
+        let folder: String = operand.normalizedPath
         return copy.target.hasPrefix(folder + "/")
           ? (copy.source, target + copy.target.dropFirst(folder.count)) : nil
       }
       let source: String? =
         from == nil
-        ? UserPath.normalized("\(context)/\(operand)")
-        : stage?.copies.source(of: UserPath.normalized(operand))
+        ? "\(context)/\(operand)".normalizedPath
+        : stage?.copies.source(of: operand.normalizedPath)
       guard let source, UserPath.isFile(source) || UserPath.isFolder(source) else { continue }
       let isIntoFolder: Bool =
         UserPath.isFile(source)
         && (written.hasSuffix("/") || written.hasSuffix(".") || operands.count > 2
           || target == workdir)
       copies.append(
-        (source, isIntoFolder ? UserPath.normalized("\(target)/\(source.fileName)") : target))
+        (source, isIntoFolder ? "\(target)/\(source.fileName)".normalizedPath : target))
     }
   }
 
   private func path(_ written: String) -> String {
-    UserPath.normalized(written.hasPrefix("/") ? written : "\(workdir)/\(written)")
+    (written.hasPrefix("/") ? written : "\(workdir)/\(written)").normalizedPath
   }
 
   /// Replaces `$NAME`, `${NAME}` and `${NAME:-default}`; the last value of a name counts.
@@ -154,7 +156,7 @@ extension [Dockerfile.Copy] {
     reversed().lazy.filter {
       path == $0.target || path.hasPrefix($0.target == "/" ? "/" : $0.target + "/")
     }
-    .map { UserPath.normalized($0.source + "/" + path.dropFirst($0.target.count)) }
+    .map { ($0.source + "/" + path.dropFirst($0.target.count)).normalizedPath }
     .first { UserPath.isFile($0) || UserPath.isFolder($0) }
   }
 }

@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryImages
 import OrreryLinux
 import OrreryPlatform
@@ -175,7 +176,7 @@ struct UnbuiltService {
       word.contains("/")
       ? [word.hasPrefix("/") ? word : "\(workdir)/\(word)"]
       : Self.programFolders.map { "\($0)/\(word)" }
-    if let path = places.compactMap({ copies.source(of: UserPath.normalized($0)) }).first(
+    if let path = places.compactMap({ copies.source(of: $0.normalizedPath) }).first(
       where: UserPath.isFile)
     {
       // A Dockerfile may make a script executable.
@@ -206,8 +207,7 @@ extension ComposeService {
   /// The absolute path of the build context.
   var buildContext: String {
     let build: JSON5Value? = resolved[["build"]]
-    return UserPath.normalized(
-      project.absolute(build?.scalar ?? build?[["context"]]?.scalar ?? "."))
+    return project.absolute(build?.scalar ?? build?[["context"]]?.scalar ?? ".").normalizedPath
   }
 
   /// The stage of the Dockerfile that the service builds; nil if it builds none, or the file is missing.

@@ -1,4 +1,6 @@
+import OrreryBase
 import OrreryLinux
+import OrreryPlatform
 import Supervisor
 import Text
 
@@ -21,12 +23,12 @@ struct ComposeMount {
 
   init(_ entry: JSON5Value, of service: String, in project: ComposeProject) {
     (source, kind) = (entry[["source"]]?.scalar ?? "", entry[["type"]]?.scalar ?? "mount")
-    target = UserPath.normalized((entry[["target"]] ?? entry).scalar ?? "")
+    target = ((entry[["target"]] ?? entry).scalar ?? "").normalizedPath
     isReadOnly = entry[["read_only"]]?.scalar == "true"
     isNoCopy = entry[["volume", "nocopy"]]?.scalar == "true"
     let volume: JSON5Value? = kind == "volume" ? project.resolved[["volumes", source]] : nil
     let options: [Substring] = volume?[["driver_opts", "o"]]?.scalar?.split(separator: ",") ?? []
-    let subpath: String = entry[["volume", "subpath"]]?.scalar.map(UserPath.normalized) ?? "/"
+    let subpath: String = entry[["volume", "subpath"]]?.scalar.map(\.normalizedPath) ?? "/"
     let rest: String = subpath == "/" ? "" : subpath
     if options.contains("bind"), let device = volume?[["driver_opts", "device"]]?.scalar {
       (kind, source) = ("bind", device + rest)
@@ -34,7 +36,7 @@ struct ComposeMount {
     let name: String =
       source.isEmpty
       ? service + target.replacing("/", with: "-") : volume?[["name"]]?.scalar ?? source
-    store = kind == "bind" ? UserPath.normalized(project.absolute(source)) : name + rest
+    store = kind == "bind" ? project.absolute(source).normalizedPath : name + rest
   }
 
   var isFile: Bool { kind == "bind" && UserPath.isFile(store) }

@@ -1,3 +1,5 @@
+import OrreryBase
+import OrreryPlatform
 import Terminal
 import Text
 
@@ -34,13 +36,13 @@ extension ComposeProject {
     return entries.children.flatMap { _, entry -> [String] in
       let paths = { (value: JSON5Value?) -> [String] in
         (value.map { $0.scalar.map { [$0] } ?? $0.scalars } ?? []).map {
-          UserPath.normalized($0.hasPrefix("/") ? $0 : "\(folder)/\($0)")
+          ($0.hasPrefix("/") ? $0 : "\(folder)/\($0)").normalizedPath
         }
       }
       let files: [String] = paths(entry[["path"]] ?? entry)
       guard let first = files.first else { return [] }
       let home: String =
-        paths(entry[["project_directory"]]).first ?? UserPath.normalized(first + "/..")
+        paths(entry[["project_directory"]]).first ?? (first + "/..").normalizedPath
       let own: [String] = entry[["env_file"]] == nil ? [home + "/.env"] : paths(entry[["env_file"]])
       return files.flatMap {
         includedVariableFiles(of: $0, in: home, for: caller, depth: depth + 1)

@@ -119,7 +119,7 @@ struct ComposeProject {
     let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
     var variables: ComposeVariables = ComposeVariables()
     let beside: [String] = names.filter {
-      ComposeVariables.isFile(named: $0[...])
+      ComposeVariables.isFile(named: $0)
         && ![".example", ".sample"].contains(where: $0.hasSuffix)
         && UserPath.isFile("\(folder)/\($0)")
     }

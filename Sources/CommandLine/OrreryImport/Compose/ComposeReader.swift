@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryImages
 import OrreryLinux
 import Terminal

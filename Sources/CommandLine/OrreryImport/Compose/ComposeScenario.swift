@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import Terminal
 import Text
 
@@ -200,11 +201,5 @@ package struct ComposeScenario {
   private static func block(_ value: JSON5Value, at indent: Int) -> String {
     JSON5Writer.text(of: value).split(separator: "\n").joined(
       separator: "\n" + String(repeating: " ", count: indent))
-  }
-}
-
-extension [String] {
-  fileprivate var withoutRepeats: [String] {
-    reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
   }
 }

@@ -1,5 +1,7 @@
+import OrreryBase
 import OrreryImages
 import OrreryLinux
+import OrreryPlatform
 import Supervisor
 import Text
 
@@ -148,7 +150,7 @@ extension ComposeService {
       guard let outer, !layout.disk.contains(outer), isFolder || !shared.contains(outer) else {
         continue
       }
-      let folder: String = isFolder ? path : UserPath.normalized(path + "/..")
+      let folder: String = isFolder ? path : (path + "/..").normalizedPath
       if usual(folder) == usual(outer) {
         layout.temporary.removeAll { $0 == outer }
         omissions.append("the tmpfs at \(outer), which would hide \(path)")
@@ -202,7 +204,7 @@ extension ComposeService {
     for (_, use) in resolved[[key]]?.children ?? [] {
       let name: String = (use[["source"]] ?? use).scalar ?? ""
       let written: String = use[["target"]]?.scalar ?? name
-      let target: String = UserPath.normalized(written.hasPrefix("/") ? written : folder + written)
+      let target: String = (written.hasPrefix("/") ? written : folder + written).normalizedPath
       if let path = project.resolved[[key, name, "file"]]?.scalar {
         layout.files = layout.files.setting(target, to: .text(project.relative(path)))
         layout.readOnly.append(target)

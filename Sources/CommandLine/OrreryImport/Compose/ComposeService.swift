@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryImages
 import OrreryPlatform
 import Supervisor
@@ -88,7 +89,7 @@ struct ComposeService {
   /// Sets a key, such as `aliases`, in this service's JSON object in the generated scenario file to `texts` without
   /// duplicates; does nothing if there are none.
   mutating func set(_ key: String, all texts: [String]) {
-    let unique: [String] = texts.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    let unique: [String] = texts.withoutRepeats
     set(key, texts.isEmpty ? nil : .list(unique.map(JSON5Value.text)))
   }
 

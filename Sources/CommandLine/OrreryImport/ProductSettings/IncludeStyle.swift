@@ -1,3 +1,5 @@
+import OrreryBase
+import OrreryPlatform
 package import Text
 
 /// How a product's own configuration files include others.

@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryPlatform
 package import Text
 
@@ -97,8 +98,8 @@ package struct Includes {
   }
 
   static func identity(of path: String) -> String {
-    UserPath.normalized(
-      path.hasPrefix("/") ? path : FileManager.default.currentDirectoryPath + "/" + path)
+    (path.hasPrefix("/") ? path : FileManager.default.currentDirectoryPath + "/" + path)
+      .normalizedPath
   }
 
   private func standIns(below chain: [String]) -> [SourceText] {

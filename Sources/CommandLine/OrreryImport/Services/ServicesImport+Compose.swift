@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryImages
 import OrreryPlatform
 import OrreryServers
@@ -267,7 +268,7 @@ extension ComposeService {
   }
 
   static func product(of image: String) -> String {
-    String((image.prefix { $0 != "@" }.split(separator: "/").last ?? "").prefix { $0 != ":" })
+    String(image.prefix { $0 != "@" }.fileName.prefix { $0 != ":" })
   }
 
   /// The service whose `build` makes this one's image, which is mostly itself; nil if the image is not the project's.

@@ -1,3 +1,4 @@
+import OrreryPlatform
 import Scenarios
 import OrreryImages
 import OrreryLinux

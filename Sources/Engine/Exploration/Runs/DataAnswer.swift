@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// What one run says about one of the questions that users ask about their data.
 ///
 /// A run gives no answer to a question that nothing in its scenario looks into.
@@ -36,7 +38,7 @@ package struct DataAnswer: Codable, Hashable, Sendable {
 
   package init(_ question: Question, is result: Result, because causes: [Cause] = []) {
     (self.question, self.result) = (question, result)
-    self.causes = causes.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    self.causes = causes.withoutRepeats
   }
 }
 

@@ -1,5 +1,6 @@
 import Determinism
 import Histories
+import OrreryBase
 import ProtocolKit
 import Simulation
 
@@ -63,9 +64,9 @@ package struct OutageCircumstances: Codable, Hashable, Sendable {
       return (entry.fault, end - begin)
     }
     begin_ns = (outage.begin - .start).count
-    faults = overlaps.sorted { $0.length > $1.length }
-      .map { Self.words(for: $0.fault, in: world.configuration.cluster) }
-      .reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    faults =
+      overlaps.sorted { $0.length > $1.length }
+      .map { Self.words(for: $0.fault, in: world.configuration.cluster) }.withoutRepeats
   }
 
   private static func words(for fault: Fault, in cluster: ClusterShape) -> String {

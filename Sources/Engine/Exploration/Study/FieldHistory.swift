@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 import Simulation
 
@@ -55,12 +56,12 @@ struct FieldHistory {
   func changes(involvedIn evidence: Evidence, at node: NodeID) -> [FieldChange] {
     let all = versions.indices.filter { !versions[$0].isEmpty }.map { NodeID($0) }
     let named = all.filter { evidence.detail.subjects.contains($0.subject) }
-    let nodes = (all.filter { $0 == node } + named + all).distinct.prefix(Self.mostNodes)
+    let nodes = (all.filter { $0 == node } + named + all).withoutRepeats.prefix(Self.mostNodes)
     guard let first = nodes.first else { return [] }
     let stated = fields(namedIn: evidence.detail.text, of: first)
     var changed = evidence.isAtEnd ? [] : lastDifferences(at: first)
     if changed.isEmpty { changed = nodes.dropFirst().flatMap { differences(first, from: $0) } }
-    let found = (stated + changed).distinct.prefix(Self.mostCandidates).map { path in
+    let found = (stated + changed).withoutRepeats.prefix(Self.mostCandidates).map { path in
       (isStated: stated.contains(path), byNode: nodes.map { changes(of: path, at: $0) })
     }
     var ranked: [(rank: Int, byNode: [[FieldChange]])] = []
@@ -139,12 +140,5 @@ struct FieldHistory {
       later = (version.event, value, exact)
     }
     return found
-  }
-}
-
-extension Array where Element: Equatable {
-  /// The first of all equal elements, in their order.
-  fileprivate var distinct: [Element] {
-    reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
   }
 }

@@ -1,4 +1,5 @@
 import Exploration
+import OrreryBase
 import Terminal
 
 /// What a campaign of external programs has reached, and what it has left untested.
@@ -74,7 +75,7 @@ package struct ReachReport {
       judged.tally?.suite?.hasSeveralOrders == true ? nil : ReachTally.orderOfTests
     return Untested(
       scenario: judged.scenario, values: tally.undrawn.map(\.setting),
-      checkers: Self.distinct(tally.undrawn.flatMap(\.checkers)).filter { !ran.contains($0) },
+      checkers: tally.undrawn.flatMap(\.checkers).withoutRepeats.filter { !ran.contains($0) },
       runs_for_values: tally.undrawn.isEmpty ? nil : runs, faults: tally.idle.map(\.kind),
       unreached: tally.counts.filter { $0.count == 0 || $0.name == ignored }.map(\.name))
   }
@@ -94,7 +95,7 @@ package struct ReachReport {
 
   private static func sentences(about undrawn: [ReachTally.Value], with gaps: Untested) -> [String]
   {
-    var lines: [String] = distinct(undrawn.map(\.path)).flatMap { path -> [String] in
+    var lines: [String] = undrawn.map(\.path).withoutRepeats.flatMap { path -> [String] in
       let labels: [String] = undrawn.filter { $0.path == path }.map(\.label)
       return line(
         "never drawn for \(path)",
@@ -133,9 +134,5 @@ package struct ReachReport {
   private static func line(_ heading: String, naming names: [String]) -> [String] {
     let list: String = TextLayout.first(mostNamed, of: names).joined(separator: ", ")
     return names.isEmpty ? [] : [PrintableText("\(heading): \(list)").description]
-  }
-
-  private static func distinct(_ names: [String]) -> [String] {
-    names.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
   }
 }

@@ -1,4 +1,5 @@
 public import Exploration
+import OrreryBase
 import Terminal
 
 /// Which faults hit which roles, and which never can, in the words and records that all reports share.
@@ -35,10 +36,10 @@ public struct RoleFaultReport {
   private init(_ scenarios: [(name: String, reach: FaultReach, hits: [RoleFaults])]) {
     isOfSeveralScenarios = scenarios.count > 1
     for scenario in scenarios { hits.add(scenario.hits) }
-    roles = Self.distinct(scenarios.flatMap(\.reach.roles) + hits.map(\.role))
+    roles = (scenarios.flatMap(\.reach.roles) + hits.map(\.role)).withoutRepeats
     let open = scenarios.map { (name: $0.name, all: $0.reach.exemptions(despite: $0.hits)) }
     let all = open.flatMap(\.all)
-    let remedies = Self.distinct((all.filter { !$0.isChosen } + all).map(\.remedy))
+    let remedies = (all.filter { !$0.isChosen } + all).map(\.remedy).withoutRepeats
     exemptions = remedies.flatMap { remedy in
       open.flatMap { name, all in Self.grouped(all.filter { $0.remedy == remedy }, of: name) }
     }
@@ -46,17 +47,13 @@ public struct RoleFaultReport {
 
   /// One entry for the roles that share their exempt faults; all have the same remedy.
   private static func grouped(_ all: [FaultReach.Exemption], of scenario: String) -> [Exemption] {
-    let roles = distinct(all.map(\.role))
+    let roles = all.map(\.role).withoutRepeats
     let faults = { (role: String) -> [String] in all.filter { $0.role == role }.map(\.fault) }
-    return distinct(roles.map(faults)).map { kinds in
+    return roles.map(faults).withoutRepeats.map { kinds in
       Exemption(
         scenario: scenario, roles: roles.filter { faults($0) == kinds }, faults: kinds,
         remedy: all[0].remedy)
     }
-  }
-
-  private static func distinct<Element: Equatable>(_ all: [Element]) -> [Element] {
-    all.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
   }
 
   package var hasHits: Bool { !hits.isEmpty }

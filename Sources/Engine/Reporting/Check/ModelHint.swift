@@ -1,6 +1,7 @@
 import Checking
 import Determinism
 import Histories
+import OrreryBase
 
 /// An option of a model under which the impossible operation of a history is possible.
 enum ModelHint {
@@ -23,7 +24,7 @@ enum ModelHint {
         case .valid? = try? other.check(
           history.prefix(eventCount: explanation.event + 1), limits: .forOneRun)
       else { continue }
-      return "\(reason), judge it by --model '\(name.replacing("'", with: #"'\''"#))'"
+      return "\(reason), judge it by --model \(name.shellQuoted)"
     }
     return nil
   }

@@ -1,5 +1,6 @@
 import Determinism
 public import Histories
+import OrreryBase
 
 /// One operation as machines read it.
 public struct OperationReport: Encodable, Sendable {
@@ -106,8 +107,7 @@ public struct OperationReport: Encodable, Sendable {
   /// Seconds with three decimals.
   static func seconds(_ nanoseconds: UInt64) -> String {
     let milliseconds = nanoseconds / 1_000_000
-    let rest = String(milliseconds % 1_000)
-    return "\(milliseconds / 1_000).\(String(repeating: "0", count: 3 - rest.count))\(rest)"
+    return "\(milliseconds / 1_000).\(String(milliseconds % 1_000, width: 3))"
   }
 }
 

@@ -2,6 +2,7 @@ import Checking
 import Determinism
 import Exploration
 import Histories
+import OrreryBase
 import ProtocolKit
 import Simulation
 import Terminal
@@ -186,7 +187,7 @@ extension StoryTeller {
       case .asks, .learns, .leads, .mark, .lost, .other: return nil
       }
     }
-    if !told.isEmpty { return told.reduce(into: []) { if !$0.contains($1) { $0.append($1) } } }
+    if !told.isEmpty { return told.withoutRepeats }
     return event.details.compactMap { detail in
       switch detail {
       case .leads(let node, let leads): leads ? "\(node) becomes leader" : "\(node) steps down"

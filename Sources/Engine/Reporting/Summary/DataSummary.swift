@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryBase
 import ProtocolKit
 import Terminal
 
@@ -101,7 +102,7 @@ package struct DataSummary {
   private func absence(in all: [Entry]) -> String {
     let count = { (result: DataAnswer.Result) in all.filter { $0.answer.result == result }.runs }
     let checks: [String] = all.filter { $0.answer.result == .absent }
-      .flatMap(\.answer.causes).compactMap(\.property).distinct
+      .flatMap(\.answer.causes).compactMap(\.property).withoutRepeats
     let check: String = checks.isEmpty ? "" : " (checked by \(Sentence.list(checks)))"
     guard let runs else { return "none\(check)" }
     let rest: [String] = [
@@ -115,8 +116,8 @@ package struct DataSummary {
 
   /// How the real products can show an anomaly that their model has not, so that "none" is not taken for their answer.
   private func differences(in question: DataAnswer.Question) -> String? {
-    let all: [String] = entries.map(\.scenario).distinct
-      .flatMap { names[$0]?.differences[question.rawValue] ?? [] }.distinct
+    let all: [String] = entries.map(\.scenario).withoutRepeats
+      .flatMap { names[$0]?.differences[question.rawValue] ?? [] }.withoutRepeats
     return all.isEmpty ? nil : "not modelled: \(all.joined(separator: "; "))"
   }
 
@@ -125,7 +126,7 @@ package struct DataSummary {
     guard let first = uncounted.first else { return nil }
     let all: [String] = uncounted.flatMap { entry in
       entry.answer.causes.compactMap(\.setting).map { words(for: $0, in: entry.scenario) }
-    }.distinct
+    }.withoutRepeats
     // Where a setting suffices by itself, that setting "with" or "without" another adds nothing.
     let settings: [String] = all.filter { one in !all.contains { one.hasPrefix($0 + " with") } }
     let kept: [String] = first.answer.causes.filter { cause in
@@ -199,12 +200,4 @@ package struct DataSummary {
 
 extension [DataSummary.Entry] {
   fileprivate var runs: Int { reduce(0) { $0 + $1.runs } }
-}
-
-extension [String] {
-  /// The texts in their order, each once.
-  var distinct: [String] {
-    var seen: Set<String> = []
-    return filter { seen.insert($0).inserted }
-  }
 }

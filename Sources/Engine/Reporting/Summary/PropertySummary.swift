@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryBase
 import Terminal
 
 /// The properties of a run or a campaign in a line for each standing: checkers by name, invariants as a count.
@@ -48,12 +49,12 @@ package struct PropertySummary {
 
   /// The place of the last line that only counts some of its properties; nil if all are named.
   package var foldedLine: Int? {
-    groups.lastIndex { $0.map(\.name).distinct.count > Self.names(of: $0).named }
+    groups.lastIndex { $0.map(\.name).withoutRepeats.count > Self.names(of: $0).named }
   }
 
   /// A line for each standing, the worst first, and one for each setting that a pass rests on.
   package var lines: [String] {
-    groups.map(line) + items.compactMap(\.assumption).distinct.map { "a pass \($0)" }
+    groups.map(line) + items.compactMap(\.assumption).withoutRepeats.map { "a pass \($0)" }
   }
 
   private var groups: [[Item]] {
@@ -71,7 +72,7 @@ package struct PropertySummary {
     guard standing == .notPromised else {
       return head + (waived.isEmpty ? "" : "; some runs waived \(waived.count) of them")
     }
-    let settings: [String] = TextLayout.first(3, of: all.flatMap(\.waivers).distinct)
+    let settings: [String] = TextLayout.first(3, of: all.flatMap(\.waivers).withoutRepeats)
     return "\(head) (waived by \(settings.joined(separator: "; ")))"
   }
 
@@ -79,7 +80,7 @@ package struct PropertySummary {
   private static func names(of items: [Item]) -> (text: String, named: Int) {
     let invariants: Int = items.count(where: \.isInvariant)
     let isCounted: Bool = invariants > mostNamedInvariants
-    let names: [String] = items.filter { !(isCounted && $0.isInvariant) }.map(\.name).distinct
+    let names: [String] = items.filter { !(isCounted && $0.isInvariant) }.map(\.name).withoutRepeats
     let rest: Int = names.count - mostNames
     let parts: [String] =
       names.prefix(mostNames) + (rest > 0 ? ["\(rest) more"] : [])

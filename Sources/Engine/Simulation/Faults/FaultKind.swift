@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// The kinds of fault, by the names that scenarios use.
 public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
   let type: any FaultType.Type
@@ -47,7 +49,7 @@ public struct FaultKind: Sendable, CaseIterable, RawRepresentable {
   /// The keys of faults under which the name of a mark stands.
   public static let markKeys: [String] = {
     let parameters = allCases.flatMap { $0.drawn + $0.scripted }.filter { $0.form == .mark }
-    return parameters.map(\.name).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    return parameters.map(\.name).withoutRepeats
   }()
 
   /// What the catalogue says beside the guide: the keys with their meaning, and the evidence.

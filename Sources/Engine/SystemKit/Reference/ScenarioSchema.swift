@@ -1,3 +1,4 @@
+import OrreryBase
 import Scenarios
 import Simulation
 import Text
@@ -105,15 +106,11 @@ package enum ScenarioSchema {
     ]
     let clients = schema(of: ValueForm.union(of: reference.compactMap(\.clients)) ?? .anything)
     let marks = schema(
-      of: .list(.choice(distinct(system.marks + WorldMark.allCases.map(\.rawValue)))))
+      of: .list(.choice((system.marks + WorldMark.allCases.map(\.rawValue)).withoutRepeats)))
     return [
       ("system", .object(of: [properties(own)])), ("clients", clients),
       ("check", .object(of: [properties([("sometimes", marks)])])),
     ]
-  }
-
-  static func distinct(_ names: [String]) -> [String] {
-    names.enumerated().filter { names.firstIndex(of: $1) == $0 }.map(\.element)
   }
 
   private static func section(_ name: String, with keys: Members) -> JSON5Value {

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 public import Scenarios
 public import Text
 
@@ -26,7 +27,7 @@ public struct ScenarioVariants: Sendable {
         leaf.keys.indices.map { leaf.keys[...$0].joined(separator: ".") }
       }
     }
-    let known = ScenarioSchema.distinct(paths)
+    let known = paths.withoutRepeats
     for exception in extremes.exceptions { _ = try exception.choice(of: "option", among: known) }
   }
 

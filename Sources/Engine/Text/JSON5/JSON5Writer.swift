@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Writes JSON5 as a person would: what fits on a line stands on one, anything longer one member a
 /// line.
 public enum JSON5Writer {
@@ -64,8 +66,7 @@ public enum JSON5Writer {
       case "\t": result += "\\t"
       case "\0"..<" ", "\u{7F}"..<"\u{A0}", "\u{2028}", "\u{2029}",
         _ where scalar.properties.isBidiControl:
-        let digits = String(scalar.value, radix: 16)
-        result += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
+        result += "\\u" + String(scalar.value, width: 4, radix: 16)
       default: result.unicodeScalars.append(scalar)
       }
     }

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// A mistake in a scenario file, with the place, the cause and, where there is one, the remedy.
 public struct ScenarioError: Error, Equatable, Sendable {
   /// What the decoder wanted at the place of an error; `DecoderProbe` reads it.
@@ -96,7 +98,7 @@ public struct ScenarioError: Error, Equatable, Sendable {
   private static let mostShown: Int = 20
 
   private var keysLine: String? {
-    let keys: [String] = allowedKeys.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    let keys: [String] = allowedKeys.withoutRepeats
     return keys.isEmpty ? nil : "Keys allowed here: \(keys.joined(separator: ", "))."
   }
 
@@ -105,13 +107,9 @@ public struct ScenarioError: Error, Equatable, Sendable {
 
   /// A text within 80 columns, whose lines all begin below the first one's first word.
   private static func wrapped(_ text: String, after label: String) -> [String] {
-    text.split(separator: " ").reduce(into: []) { lines, word in
-      guard let last = lines.last, last.count + word.count < 80 else {
-        return lines.append(
-          (lines.isEmpty ? label : String(repeating: " ", count: label.count)) + word)
-      }
-      lines[lines.count - 1] = last + " " + word
-    }
+    let indent: String = String(repeating: " ", count: label.count)
+    return text.split(separator: " ").map(String.init).wrapped(to: 80 - label.count).enumerated()
+      .map { ($0 == 0 ? label : indent) + $1 }
   }
 
   private var lines: [String] {

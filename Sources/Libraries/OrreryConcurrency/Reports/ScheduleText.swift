@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryHooks
 import Terminal
 
@@ -22,7 +23,7 @@ struct CodePlace: CustomStringConvertible {
   init?(path: String, line: Int, symbol: String) {
     guard line > 0, path.hasSuffix(".swift"), !Self.ownPrefixes.contains(where: path.hasPrefix),
       !path.contains("/stdlib/public/"), !path.contains("/swift-testing/"),
-      !path.contains("@__swiftmacro"), let file = path.split(separator: "/").last
+      !path.contains("@__swiftmacro"), case let file = path.fileName, !file.isEmpty
     else { return nil }
     description = "\(file):\(line)"
     function = String(

@@ -1,4 +1,6 @@
 #if canImport(XCTest)
+  import OrreryBase
+
   import Testing
   import XCTest
 

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Reads fields from untrusted bytes; a read returns nil if the bytes are too few, and never traps.
 struct ByteCursor {
   /// How many bytes are searched for the end of a line, so that data without newlines is not scanned again and again.

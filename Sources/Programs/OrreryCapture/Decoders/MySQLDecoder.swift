@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Decodes the protocol of MySQL and MariaDB; the server's packets with consecutive sequence numbers form one reply.
 struct MySQLDecoder: WireDecoder {
   /// A prepared statement, with the types that were last sent for its parameters and columns; 0x8000 marks an unsigned

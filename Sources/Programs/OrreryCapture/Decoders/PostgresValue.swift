@@ -1,3 +1,4 @@
+import OrreryBase
 import struct OrreryPlatform.CalendarDay
 
 /// Turns values in the binary formats of PostgreSQL's usual types into text.

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// What a decoder has read from one message.
 struct Decoded {
   /// The most characters that a message's text has: enough for a usual SQL statement, in about three lines of a
@@ -152,12 +154,6 @@ extension String {
   ///
   /// Long lists of names are written as one string, which makes the program smaller than an array does.
   var entries: [String] { split(separator: " ").map(String.init) }
-
-  /// Formats a number with leading zeros up to a width.
-  init(_ number: Int, width: Int, radix: Int = 10) {
-    let digits: String = String(number, radix: radix)
-    self = String(repeating: "0", count: Swift.max(0, width - digits.count)) + digits
-  }
 
   /// Formats a time of day or a duration as `hh:mm:ss`, with a fraction unless that is zero.
   init(seconds: Int, microseconds: Int) {

@@ -1,4 +1,5 @@
 import Histories
+import OrreryBase
 import Text
 
 import struct OrreryPlatform.Data
@@ -58,9 +59,9 @@ struct HTTPSelector: Sendable {
   func select(in body: String) -> Selection {
     let found: JSON
     switch root {
-    case "text": found = .text(Self.trimmed(body[...]))
+    case "text": found = .text(body[...].trimmed)
     case "lines":
-      let lines: [String] = body.split(whereSeparator: \.isNewline).map(Self.trimmed)
+      let lines: [String] = body.split(whereSeparator: \.isNewline).map(\.trimmed)
       found = .list(lines.filter { !$0.isEmpty }.map(JSON.text))
     default:
       guard let json = try? JSON(parsing: body) else { return .misfit("is not JSON") }
@@ -73,10 +74,6 @@ struct HTTPSelector: Sendable {
 
   /// What a body lacks if the selection is `missing`, as the rest of a sentence about it.
   var lack: String { "has nothing at \(written)" }
-
-  private static func trimmed(_ text: Substring) -> String {
-    String(text.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
-  }
 
   private func follow(_ steps: ArraySlice<Step>, from json: JSON) -> Selection {
     let next = { (json: JSON) -> Selection in follow(steps.dropFirst(), from: json) }

@@ -1,5 +1,6 @@
 import Determinism
 import Histories
+import OrreryBase
 
 /// `kafka`: clients send to keys, poll the keys that they were assigned, and commit what they polled.
 struct KafkaWorkload: Workload {
@@ -32,7 +33,7 @@ struct KafkaWorkload: Workload {
     if consumers[worker].positions.isEmpty || draw.purpose(1).below(32) == 0 {
       var all: [String] = (UInt64(2)...4).map { "\(keys.keyToRead(by: draw.purpose($0)))" }
       if let old = draw.purpose(5).element(of: Array(ends.keys)) { all.append(old) }
-      let chosen: [String] = all.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+      let chosen: [String] = all.withoutRepeats
       let body = JSON.body("list_committed_offsets", with: [("keys", .list(chosen.map(JSON.text)))])
       return Request(
         function: "assign", input: .list(chosen.map(Value.text)), course: .message(body),

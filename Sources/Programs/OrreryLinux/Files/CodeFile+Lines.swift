@@ -1,4 +1,6 @@
 #if os(Linux)
+import OrreryBase
+
 extension CodeFile {
   func source(at offset: Int) -> SourceLine? {
     guard let address = address(of: offset) else { return nil }
@@ -18,7 +20,7 @@ package struct SourceLine {
   package let path: String
   package let line: Int
 
-  package var file: String { String(path.split(separator: "/").last ?? "") }
+  package var file: String { path.fileName }
 }
 
 /// The line number program of one compilation unit, in DWARF 2 to 5.

@@ -1,5 +1,6 @@
 #if os(Linux)
 import CSupervisor
+import OrreryBase
 package import OrreryPlatform
 
 /// The code of a 64-bit ELF file, and where its functions begin; any field of it may be wrong.
@@ -74,11 +75,8 @@ package import OrreryPlatform
     let entry = { (place: Int, half: Int) -> Int in
       index.address &+ number(Int32.self, at: index.offsets.lowerBound + 12 + 8 * place + 4 * half)
     }
-    var (low, high) = (0, number(UInt32.self, at: index.offsets.lowerBound + 8))
-    while high - low > 1 {
-      let middle: Int = (low + high) / 2
-      if entry(middle, 0) <= address { low = middle } else { high = middle }
-    }
+    let count: Int = number(UInt32.self, at: index.offsets.lowerBound + 8)
+    let low: Int = max(0, (0..<count).partitioningIndex { entry($0, 0) > address } - 1)
     let distance: Int = address &- entry(low, 0)
     guard let record = self.offset(of: entry(low, 1)), (0...offset).contains(distance),
       distance < number(UInt32.self, at: record + 12)

@@ -1,3 +1,4 @@
+import OrreryBase
 package import OrreryPlatform
 
 /// Reads, copies and removes trees of real files.
@@ -56,11 +57,7 @@ extension stat {
 #if os(Linux)
 extension FileTree {
   /// An absolute path without its last part; empty for the root.
-  package static func folder(of path: String) -> String {
-    String(
-      decoding: path.utf8[..<(path.utf8.lastIndex(of: UInt8(ascii: "/")) ?? path.startIndex)],
-      as: UTF8.self)
-  }
+  package static func folder(of path: String) -> String { path.parentFolder ?? "" }
 
   /// The folders above an absolute path from the top down, without the root.
   package static func ancestors(of path: String) -> [String] {

@@ -16,21 +16,11 @@ package enum MachinePath {
     return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
   }
 
-  package static func isFolder(_ path: String) -> Bool { access(path + "/.", F_OK) == 0 }
-
   /// Makes a path absolute without resolving symbolic links, since a virtual environment's Python finds its packages by
   /// the name that it was given.
   package static func absolute(_ path: String) -> String {
     guard !path.hasPrefix("/"), let directory = getcwd(nil, 0) else { return path }
     defer { free(directory) }
     return "\(String(cString: directory))/\(path.trimmingPrefix("./"))"
-  }
-}
-
-extension String {
-  /// Whether this path is `folder` itself or lies below it.
-  package func isPath(within folder: String) -> Bool {
-    utf8.starts(with: folder.utf8)
-      && (utf8.dropFirst(folder.utf8.count).first ?? UInt8(ascii: "/")) == UInt8(ascii: "/")
   }
 }

@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryPlatform
 
 /// The folder in which commands keep a project's logs, scenarios and builds, which do not belong in a repository.
@@ -56,7 +57,7 @@ package struct StateFolder {
     if !state.isUsual, [wayToProject, "\(state.real)/\(tests)/../.."].contains(path) { return "." }
     guard path.hasSuffix("/" + wayToProject),
       case let project = String(path.dropLast(wayToProject.count)),
-      MachinePath.isFolder(path), !StateFolder(of: project).isUsual
+      UserPath.isFolder(path), !StateFolder(of: project).isUsual
     else { return path }
     return project
   }
@@ -79,7 +80,7 @@ package struct StateFolder {
     let homes: [String?] = [
       UserEnvironment.value(of: "XDG_STATE_HOME"),
       UserEnvironment.value(of: "HOME").flatMap {
-        MachinePath.isFolder($0) ? $0 + "/.local/state" : nil
+        UserPath.isFolder($0) ? $0 + "/.local/state" : nil
       },
     ]
     let own: String? = homes.compactMap(\.self).filter { $0.hasPrefix("/") }

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -81,14 +82,14 @@ package struct LaunchScript {
 
   /// Without a shell around it, a single program's signal is seen as one.
   private var linesOfOne: [String] {
-    let suite: String = Self.quoted(steps[0].suite)
+    let suite: String = steps[0].suite.shellQuoted
     return ["plan_selects \(suite) || exit 0", "began \(suite)", steps[0].text]
   }
 
   private var linesOfMany: [String] {
     let programs: [String] = zip(1..., steps).map { "program_\($0)() {\n  \($1.text)\n}" }
     let calls: [String] = zip(1..., steps).map {
-      #"  "$1" \#($0) \#(Self.quoted($1.suite)) \#(Self.quoted($1.name))"#
+      #"  "$1" \#($0) \#($1.suite.shellQuoted) \#($1.name.shellQuoted)"#
     }
     let inTurn: String = #"""
       in_turn() {
@@ -121,7 +122,7 @@ package struct LaunchScript {
     if !plan.selection.isEmpty {
       // The tests without a suite come last, and are sought in every other program.
       let cases: [String] = functions(in: plan.selection).reversed().map { suite, tests in
-        "    \(suite.isEmpty ? "*" : quoted(suite))) \(names)='\(tests.joined(separator: " "))'"
+        "    \(suite.isEmpty ? "*" : suite.shellQuoted)) \(names)='\(tests.joined(separator: " "))'"
           + " \(alternatives)='\(tests.joined(separator: "|"))' ;;"
       }
       lines +=
@@ -145,10 +146,5 @@ package struct LaunchScript {
       found[test.group, default: []].append(test.name)
     }
     return found
-  }
-
-  /// Returns a word as the shell must read it.
-  package static func quoted(_ word: String) -> String {
-    "'\(word.replacing("'", with: #"'\''"#))'"
   }
 }

@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// A command with the options that order its tests, for a runner that reads none of a plan's files.
@@ -27,7 +28,7 @@ struct OrderOptions {
     } else if PHPUnit.isStarted(by: inner) {
       insert(
         isReversed ? ["--order-by=reverse"] : ["--order-by=random", "--random-order-seed=\(seed)"],
-        after: inner.firstIndex { $0.programName.has("phpunit") } ?? 0)
+        after: inner.firstIndex { $0.fileName.has("phpunit") } ?? 0)
     } else if Prove.isStarted(by: inner), !inner.hasOption(["-s", "--state", "--rules"]) {
       insert([isReversed ? "--reverse" : "--shuffle"], after: 0)
       isRepeatable = isReversed
@@ -35,7 +36,7 @@ struct OrderOptions {
       command += ["--randomize", "--seed=\(seed)"]
     } else if Self.startsVitest(inner) {
       command += ["--sequence.shuffle", "--sequence.seed=\(seed)"]
-    } else if Minitest.mayBeStarted(by: inner) || inner[0].programName == "rake" {
+    } else if Minitest.mayBeStarted(by: inner) || inner[0].fileName == "rake" {
       // The same commands may start test-unit, which rejects `--seed`.
       assignments = ["SEED=\(seed)"]
     } else {

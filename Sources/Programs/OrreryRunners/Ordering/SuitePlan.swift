@@ -1,3 +1,4 @@
+import OrreryBase
 package import ProtocolKit
 import Text
 
@@ -69,7 +70,7 @@ package struct SuitePlan: Hashable, Sendable {
       if case .environment(let change) = wrapper.kind { wrappers += assignments(after: change) }
     }
     let inner: [String] = Array(command.dropFirst(wrapped.wrappers.flatMap(\.words).count))
-    if ["make", "gmake"].contains(inner[0].programName) {
+    if ["make", "gmake"].contains(inner[0].fileName) {
       let change: EnvironmentChange = EnvironmentChange(setting: inner.filter { $0.contains("=") })
       return wrappers + inner + assignments(after: change)
     }

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -31,7 +32,7 @@ struct CTest: Runner {
   private var failure: (test: TestID, verdict: String, line: Int, output: [String])?
 
   static func isStarted(by command: [String]) -> Bool {
-    command[0].programName == "ctest"
+    command[0].fileName == "ctest"
       && !command.contains { otherModes.contains($0.before("=") ?? $0) || $0.hasPrefix("--help-") }
   }
 

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -36,7 +37,7 @@ struct CargoTest: Runner {
   static var name: String { "cargo test" }
 
   static func isStarted(by command: [String]) -> Bool {
-    command[0].programName == "cargo"
+    command[0].fileName == "cargo"
       && ["test", "t"].contains(command.dropFirst().first { !"+-".contains($0.prefix(1)) })
       && !command.contains(where: ["--no-run", "--list", "--help", "-h"].contains)
   }
@@ -187,7 +188,7 @@ struct CargoTest: Runner {
   private static func program(in line: OutputLine) -> String? {
     if line.indentation > 0, line.text.hasPrefix("Doc-tests ") { return line.text }
     guard let source = line.text.following("Running ")?.before(" ("), source.hasSuffix(".rs"),
-      let file = line.text.split(separator: "/").last, let hash = file.lastIndex(of: "-")
+      case let file = line.text.fileName, let hash = file.lastIndex(of: "-")
     else { return nil }
     return "\(source) of \(file[..<hash])"
   }

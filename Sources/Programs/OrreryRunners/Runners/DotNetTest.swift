@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// Reads the output of `dotnet test`, which by default names the failed and the skipped tests.
@@ -10,7 +11,7 @@ struct DotNetTest: Runner {
   private var unexplained: (test: TestID, isNext: Bool)?
 
   static func isStarted(by command: [String]) -> Bool {
-    command[0].programName == "dotnet" && command.dropFirst().first == "test"
+    command[0].fileName == "dotnet" && command.dropFirst().first == "test"
       && !command.contains { ["-h", "--help", "-t", "--list-tests"].contains($0) }
   }
 

@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// The forms of the lines of `go test`, and the options that make it print them.
@@ -36,7 +37,7 @@ extension GoTest {
 
   static func isStarted(by command: [String]) -> Bool {
     let options: [String] = command.map { $0.before("=") ?? $0 }
-    return command[0].programName == "go" && command.dropFirst().first == "test"
+    return command[0].fileName == "go" && command.dropFirst().first == "test"
       && !options.contains(where: ["-c", "-n", "-list", "-json", "-h", "-help", "--help"].contains)
   }
 

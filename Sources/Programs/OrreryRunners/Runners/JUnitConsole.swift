@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// Reads the output of the console launchers of JUnit 4 and 5, which list the failures after all tests have run.
@@ -11,7 +12,7 @@ struct JUnitConsole: Runner {
   private var ignored: Int = 0
 
   static func isStarted(by command: [String]) -> Bool {
-    command[0].programName == "java"
+    command[0].fileName == "java"
       && (command.contains("org.junit.runner.JUnitCore") || startsPlatform(command))
   }
 
@@ -27,7 +28,7 @@ struct JUnitConsole: Runner {
     return !command.contains(where: queries.contains)
       && zip(command, command.dropFirst()).contains { previous, word in
         word == "org.junit.platform.console.ConsoleLauncher"
-          || previous == "-jar" && word.programName.hasPrefix("junit-platform-console")
+          || previous == "-jar" && word.fileName.hasPrefix("junit-platform-console")
       }
   }
 

@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// Reads the output of Maven's Surefire plugin, which sums up each class and then reports that class's failures.
@@ -14,7 +15,7 @@ struct Maven: Runner {
   private var open: [(name: String, line: Int)] = []
 
   static func isStarted(by command: [String]) -> Bool {
-    ["mvn", "mvnw"].contains(command[0].programName)
+    ["mvn", "mvnw"].contains(command[0].fileName)
       && command.contains { $0 == "test" || $0.hasSuffix("surefire:test") }
       && !command.contains { ["-h", "--help", "-v", "--version"].contains($0) }
   }

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -43,7 +44,7 @@ struct Minitest: Runner {
   private var lastLine: Int = 0
 
   static func isStarted(by command: [String]) -> Bool {
-    command[0].programName == "rails" && command.dropFirst().first == "test"
+    command[0].fileName == "rails" && command.dropFirst().first == "test"
       && !command.hasOption(["-h", "--help"])
   }
 
@@ -51,14 +52,14 @@ struct Minitest: Runner {
   ///
   /// Such a script may also use test-unit, or no framework at all.
   static func mayBeStarted(by command: [String]) -> Bool {
-    guard command[0].programName == "ruby" else { return isStarted(by: command) }
-    let script: String = command.dropFirst().first { $0.hasSuffix(".rb") }?.programName ?? ""
+    guard command[0].fileName == "ruby" else { return isStarted(by: command) }
+    let script: String = command.dropFirst().first { $0.hasSuffix(".rb") }?.fileName ?? ""
     return script.hasPrefix("test_") || script.hasSuffix("_test.rb") || script.hasSuffix("_spec.rb")
   }
 
   static func namingEveryTest(in command: [String]) -> [String] {
     let own: [String] = Array(
-      command.drop { command[0].programName == "ruby" && !$0.hasSuffix(".rb") })
+      command.drop { command[0].fileName == "ruby" && !$0.hasSuffix(".rb") })
     let isNeedless: Bool =
       own.hasOption(["-v", "--verbose", "-h", "--help"]) || command.contains("-e")
     return isNeedless ? command : command + ["-v"]

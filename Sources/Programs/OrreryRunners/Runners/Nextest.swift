@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -64,7 +65,7 @@ struct Nextest: Runner {
   }
 
   static func isStarted(by command: [String]) -> Bool {
-    ["cargo", "cargo-nextest"].contains(command[0].programName)
+    ["cargo", "cargo-nextest"].contains(command[0].fileName)
       && zip(command, command.dropFirst()).contains {
         $0 == "nextest" && ["run", "r"].contains($1)
       }

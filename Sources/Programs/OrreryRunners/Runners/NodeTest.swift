@@ -1,3 +1,4 @@
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -26,7 +27,7 @@ struct NodeTest: Runner {
   private var hasOwnDuration: Bool = false
 
   static func isStarted(by command: [String]) -> Bool {
-    guard ["node", "nodejs", "tsx"].contains(command[0].programName), command.contains("--test"),
+    guard ["node", "nodejs", "tsx"].contains(command[0].fileName), command.contains("--test"),
       !command.hasOption(["-h", "--help", "-v", "--version"])
     else { return false }
     return !command.hasOption(["--test-reporter"])

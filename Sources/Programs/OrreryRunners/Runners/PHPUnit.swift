@@ -1,3 +1,4 @@
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -48,7 +49,7 @@ struct PHPUnit: Runner {
   }
 
   static func namingEveryTest(in command: [String]) -> [String] {
-    let program: Int = command.firstIndex { $0.programName.has("phpunit") } ?? 0
+    let program: Int = command.firstIndex { $0.fileName.has("phpunit") } ?? 0
     guard !command.hasOption(["--teamcity", "--testdox"]) else { return command }
     return command[...program] + ["--teamcity"] + command[(program + 1)...]
   }

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -58,7 +59,7 @@ struct Prove: Runner {
   private var lastError: String?
 
   static func isStarted(by command: [String]) -> Bool {
-    command[0].programName == "prove"
+    command[0].fileName == "prove"
       && !command.hasOption(["-h", "--help", "-H", "--man", "-V", "--version", "-D", "--dry"])
       && !command.hasOption(["--formatter", "--harness"])
   }

@@ -1,3 +1,4 @@
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -48,7 +49,7 @@ extension Pytest {
   /// The index of the word that names pytest in a command; nil if the command does not run it.
   static func position(in command: [String]) -> Int? {
     let names: [String] = ["pytest", "pytest-3", "py.test"]
-    guard let index = command.firstIndex(where: { names.contains($0.programName) }) else {
+    guard let index = command.firstIndex(where: { names.contains($0.fileName) }) else {
       return nil
     }
     return index == 0 || ["-m", "run"].contains(command[index - 1]) ? index : nil

@@ -1,3 +1,4 @@
+import OrreryBase
 import ProtocolKit
 import Text
 

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import Text
 
 /// Reads RSpec's own formatters: the pending and failed examples, the totals, and a command for each failure.

@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 extension [String] {
@@ -8,12 +9,12 @@ extension [String] {
 
   /// Whether a command runs one of some scripts, directly or as the first operand of one of some interpreters.
   func starts(anyOf scripts: [String], with interpreters: [String]) -> Bool {
-    guard interpreters.contains(self[0].programName) else {
-      return scripts.contains(self[0].programName)
+    guard interpreters.contains(self[0].fileName) else {
+      return scripts.contains(self[0].fileName)
     }
     // An option's value may be a word of its own, as in `php -d memory_limit=1G`.
     let operand: String? = dropFirst().first { !$0.hasPrefix("-") && !$0.has("=") }
-    return operand.map { scripts.contains($0.programName) } ?? false
+    return operand.map { scripts.contains($0.fileName) } ?? false
   }
 }
 

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -164,12 +165,12 @@ struct SwiftTesting: Runner {
   private static func remark(on name: String, saying predicate: String, with symbol: Character)
     -> Remark
   {
-    let parts: [Substring] = name.programName.split(separator: ":")
+    let parts: [Substring] = name.fileName.split(separator: ":")
     guard parts.count == 3, parts[0].hasSuffix(".swift"), let line = Int(parts[1]) else {
       let title: String = name.hasPrefix("\"") ? String(name.dropFirst().dropLast()) : name
       return Remark(symbol: symbol, test: TestID(name: title), place: nil, predicate: predicate)
     }
-    let test: TestID = TestID(name: String(name.dropLast(name.programName.count + 1)))
+    let test: TestID = TestID(name: String(name.dropLast(name.fileName.count + 1)))
     return Remark(symbol: symbol, test: test, place: (String(parts[0]), line), predicate: predicate)
   }
 

@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// The last line of a Swift program that traps, as in `Shop/Cart.swift:12: Fatal error: gone`.
@@ -14,7 +15,7 @@ struct SwiftTrap {
     guard let rest = text.after(".swift:"), let line = rest.before(": ").flatMap({ Int($0) }),
       let message = rest.after(": "), Self.kinds.contains(where: message.hasPrefix)
     else { return nil }
-    file = (text.before(".swift:") ?? "").programName + ".swift"
+    file = (text.before(".swift:") ?? "").fileName + ".swift"
     (self.line, self.message) = (line, message)
   }
 

@@ -1,3 +1,4 @@
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -16,7 +17,7 @@ struct TAP: Runner {
   private var hasNodeTotals: Bool = false
 
   static func isStarted(by command: [String]) -> Bool {
-    command[0].programName == "bats"
+    command[0].fileName == "bats"
       && !command.hasOption(["-h", "--help", "-v", "--version", "-c", "--count"])
       && !command.hasOption(["-F", "--formatter", "-p", "--pretty"])
   }

@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// A result line of the Test Anything Protocol, such as `ok 3 - adds # SKIP no database`.

@@ -1,3 +1,4 @@
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -43,7 +44,7 @@ struct Unittest: Runner {
   private static func startsDjango(_ command: [String]) -> Bool {
     command.indices.dropFirst().contains { index in
       command[index] == "test"
-        && (["manage.py", "django-admin"].contains(command[index - 1].programName)
+        && (["manage.py", "django-admin"].contains(command[index - 1].fileName)
           || command[..<index].suffix(2) == ["-m", "django"])
     }
   }

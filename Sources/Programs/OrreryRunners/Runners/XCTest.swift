@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -25,7 +26,7 @@ struct XCTest: Runner {
   private var lastLine: Int = 0
 
   static func isStarted(by command: [String]) -> Bool {
-    command[0].programName == "swift" && command.dropFirst().first == "test"
+    command[0].fileName == "swift" && command.dropFirst().first == "test"
       && SwiftTestOptions(Array(command.dropFirst(2))).runsTests
   }
 
@@ -110,7 +111,7 @@ struct XCTest: Runner {
     if let reason = text.after(": \(test.name) : Test skipped") {
       skipReason = reason.after(" - ")
     } else if let message = text.after(": error: \(test.name) : ") {
-      let place: String = (text.before(": error: ") ?? "").programName
+      let place: String = (text.before(": error: ") ?? "").fileName
       transcript.emit(.explained(test, FailureReason(message: message, frames: [place])))
     } else if running.count == 1, let trap = SwiftTrap(text) {
       // The trap may be that of a later program, so it must not extend this runner's run.

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// The start of a command that only runs the rest of it, such as `env CI=1` or `uv run`.
 package struct CommandWrapper: Equatable, Sendable {
   /// What a wrapper does before it runs the rest.
@@ -61,7 +63,7 @@ package struct CommandWrapper: Equatable, Sendable {
 
   /// Reads the wrapper at the start of a command; nil if there is none, or if no command follows it.
   init?(startOf command: [String]) {
-    guard let program = command.first?.programName else { return nil }
+    guard let program = command.first?.fileName else { return nil }
     if ["env", "cross-env"].contains(program) {
       guard let (change, end) = EnvironmentChange.reading(command), end < command.count else {
         return nil

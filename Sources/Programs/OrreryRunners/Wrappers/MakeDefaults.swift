@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// The defaults such as `GOFLAGS ?= -tags=integration` that a makefile gives to the runners' variables.
@@ -12,7 +13,7 @@ package struct MakeDefaults {
 
   /// Reads the makefiles of a command, whose text `files` returns for a path; any other command has no defaults.
   package init(of command: [String], files: @escaping (String) -> String?) {
-    guard ["make", "gmake"].contains(command.first?.programName) else { return }
+    guard ["make", "gmake"].contains(command.first?.fileName) else { return }
     let folders: [String] = Self.values(of: "-C", "--directory", in: command)
     let text = { (name: String) -> String? in
       files((folders + [name]).reduce(".") { $1.hasPrefix("/") ? $1 : "\($0)/\($1)" })

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// A command of npm, Yarn or pnpm that runs a script of `package.json`.
 ///
 /// All three append the command's further arguments to the script's text, so options reach only its last command.
@@ -16,7 +18,7 @@ struct PackageScript {
 
   /// Reads a command; nil if it runs no script, or has an option that may choose another package.
   init?(_ command: [String]) {
-    guard let manager = command.first?.programName, ["npm", "yarn", "pnpm"].contains(manager) else {
+    guard let manager = command.first?.fileName, ["npm", "yarn", "pnpm"].contains(manager) else {
       return nil
     }
     var rest: ArraySlice<String> = command.dropFirst().drop(while: Self.harmlessOptions.contains)
@@ -69,7 +71,7 @@ struct PackageScript {
     guard unmatched.isEmpty else { return [] }
     let following: ArraySlice<String> = command[zip(named, command).prefix { $0 == $1 }.count...]
     // Node's own options end at its first file.
-    let isNode: Bool = ["node", "nodejs", "tsx"].contains(command[0].programName)
+    let isNode: Bool = ["node", "nodejs", "tsx"].contains(command[0].fileName)
     let endsOptions: Bool = following.contains {
       ["--", "-args"].contains($0) || isNode && !$0.hasPrefix("-")
     }

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// A command, divided into its wrappers and the command that they run.
 package struct WrappedCommand: Equatable, Sendable {
   /// The wrappers, the outermost first.
@@ -46,7 +48,7 @@ package struct WrappedCommand: Equatable, Sendable {
 
   private func innerNamingEveryTestInAnyFolder(scripts: (String) -> String?) -> [String] {
     if let script = PackageScript(inner) { return script.namingEveryTest(scripts: scripts) }
-    if ["make", "gmake"].contains(inner.first?.programName) { return innerOfMake }
+    if ["make", "gmake"].contains(inner.first?.fileName) { return innerOfMake }
     let named: [String] = RunnerCommands.namingEveryTest(in: inner)
     return impliesPython && named.starts(with: ["python", "-m"]) ? Array(named.dropFirst()) : named
   }

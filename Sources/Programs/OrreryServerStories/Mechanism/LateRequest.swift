@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryCapture
 import ProtocolKit
 import Reporting
@@ -40,7 +41,7 @@ struct LateRequest {
       closed < read, request.mayChangeData
     else { return nil }
     let own: [CapturedMessage] = run.requests[request.sender]
-    let later: [CapturedMessage] = own[own.partitionPoint { closed < $0.sent }...]
+    let later: [CapturedMessage] = own[own.partitioningIndex { closed < $0.sent }...]
       .prefix { $0.sent < read }
       .filter {
         $0.recipient == request.recipient && $0.received ?? read < read && $0.mayChangeData

@@ -1,5 +1,6 @@
 import Determinism
 import Histories
+import OrreryBase
 import OrreryTCP
 import ProtocolKit
 import Scenarios
@@ -133,7 +134,7 @@ struct Injection {
     }
   }
 
-  private var victims: [NodeID] { faults.flatMap(\.victims).distinct }
+  private var victims: [NodeID] { faults.flatMap(\.victims).withoutRepeats }
 
   private func firstFate(given evidence: FaultEvidence) -> Fate {
     if faults.count == 1, faults[0].stopsOnlyPrograms, victims.allSatisfy(before.down.contains) {
@@ -156,15 +157,10 @@ struct Injection {
     }
     let members: [(key: String, value: JSON)] = [
       ("outcome", .text(outcome)),
-      ("faults", .list(faults.map(\.description).distinct.map(JSON.text))),
+      ("faults", .list(faults.map(\.description).withoutRepeats.map(JSON.text))),
       ("nodes", .list(victims.map { .text($0.description) })),
     ]
     return HTTPResponse(
       json: JSON.object(members + (reason.map { [("reason", .text($0))] } ?? [])).line)
   }
-}
-
-extension Array where Element: Equatable {
-  /// Each element once, where it first stands.
-  fileprivate var distinct: [Element] { reduce(into: []) { if !$0.contains($1) { $0.append($1) } } }
 }

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryDrivers
 import Text
 

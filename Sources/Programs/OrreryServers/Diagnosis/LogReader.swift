@@ -1,4 +1,5 @@
 import Histories
+import OrreryBase
 import OrreryDrivers
 import Text
 

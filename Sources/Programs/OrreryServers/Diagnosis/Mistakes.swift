@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryDrivers
 import Supervisor
 import Text
@@ -69,7 +70,7 @@ struct Mistakes {
   /// The shell scripts that the command names; other languages bear carriage returns.
   private var scripts: [(name: String, text: String)] {
     let isShell = { (word: Substring) -> Bool in
-      ["sh", "bash", "dash", "ksh", "zsh"].contains(word.split(separator: "/").last)
+      ["sh", "bash", "dash", "ksh", "zsh"].contains(word.fileName)
     }
     return command.enumerated().compactMap { place, word in
       guard let head = plan.head(ofFile: word), !head.contains(0) else { return nil }

@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryDrivers
 import Supervisor
 import Text
@@ -126,7 +127,7 @@ struct SanitizerReport {
   }
 
   private static func fileAndLine(_ path: String) -> String? {
-    let parts: [Substring] = path.split(separator: "/").last?.split(separator: ":") ?? []
+    let parts: [Substring] = path.fileName.split(separator: ":")
     return parts.count > 1 && Int(parts[1]) != nil ? "\(parts[0]):\(parts[1])" : nil
   }
 

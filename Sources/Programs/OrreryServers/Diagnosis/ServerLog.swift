@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryDrivers
 import ProtocolKit
 import Text

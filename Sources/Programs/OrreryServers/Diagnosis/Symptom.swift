@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 import Supervisor
 
@@ -44,10 +45,8 @@ extension Symptom {
 }
 
 extension [String] {
-  var distinct: [String] { reduce(into: []) { if !$0.contains($1) { $0.append($1) } } }
-
   /// The end of a kind that names these functions, whichever threads were in them.
-  var asPlaces: String { isEmpty ? "" : " in \(Sentence.list(distinct.sorted()))" }
+  var asPlaces: String { isEmpty ? "" : " in \(Sentence.list(withoutRepeats.sorted()))" }
 }
 
 extension [ThreadPlace.Frame] {
@@ -78,7 +77,7 @@ extension [ThreadPlace] {
     let texts: [String] = all.map {
       ($0.frames.isEmpty ? "" : ", in \($0.frames.words),") + " waits \($0.wait)"
     }
-    let kinds: [String] = texts.distinct
+    let kinds: [String] = texts.withoutRepeats
     let clauses: [String] = kinds.prefix(8).map { text in
       let names: [String] = zip(all, texts).filter { $1 == text }.map(\.0.name)
       return names[0] + (names.count > 1 ? " (like \(names.count - 1) more)" : "") + text

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryDrivers
 import ProtocolKit
 import Simulation
@@ -270,7 +271,7 @@ extension ProcessFaults.Shutdown {
     }
     let name: String =
       StopSignal.allCases.first { $0.number == signal }?.rawValue ?? "signal \(signal)"
-    let program: Substring = main.prefix { $0 != " " }.split(separator: "/").last ?? ""
+    let program: String = main.prefix { $0 != " " }.fileName
     let advice: String =
       hasSurvivors && Self.shells.contains(String(program))
       ? ": its main process is a shell, which passes no signal on; start the server with exec" : ""

@@ -1,3 +1,4 @@
+import OrreryBase
 import Simulation
 import OrreryTCP
 import Determinism
@@ -196,7 +197,7 @@ final class InvariantWatch {
   /// How often each invariant was checked; a campaign must have checked each one that the scenario lists.
   var claims: [Caveats.Claim] {
     let all: [InvariantLedger] = ledgers + leaderLedgers.filter { $0.count > 0 }
-    return all.map(\.invariant.name).distinct.flatMap { name -> [Caveats.Claim] in
+    return all.map(\.invariant.name).withoutRepeats.flatMap { name -> [Caveats.Claim] in
       let alike: [InvariantLedger] = all.filter { $0.invariant.name == name }
       // One role's evidence says nothing about another role.
       let counts: [Int] = alike.map {

@@ -1,3 +1,4 @@
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -75,7 +76,7 @@ struct RoleInvariant: Hashable, Sendable {
         hint: Suggestion.hint(for: missing, among: pattern.names)
           ?? "write {\(missing)} in place of that word; a pattern is no regular expression")
     }
-    guard pattern.names.distinct == pattern.names else {
+    guard pattern.names.withoutRepeats == pattern.names else {
       throw place.failure(
         "this pattern has a capture twice", hint: "give each capture a name of its own")
     }
@@ -123,7 +124,7 @@ struct RoleInvariants: Hashable, Sendable {
 
   /// The different commands that they read.
   var commands: [[String]] {
-    all.compactMap(\.command).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    all.compactMap(\.command).withoutRepeats
   }
 }
 

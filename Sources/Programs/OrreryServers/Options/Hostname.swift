@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryTCP
 import ProtocolKit
 import Scenarios
@@ -81,7 +82,7 @@ extension StrictValue {
     guard !nodes.isEmpty else {
       throw failure("\(label) must not be empty", hint: "name a role, or list its nodes")
     }
-    return nodes.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    return nodes.withoutRepeats
   }
 }
 

@@ -1,4 +1,5 @@
 import OrreryLinux
+import OrreryPlatform
 import ProtocolKit
 import Simulation
 import Supervisor
@@ -31,7 +32,7 @@ extension ServerOptions {
     guard case var program = programs[role], program.image == nil else {
       throw value.failure("an image has no workspace", hint: "use files and workdir")
     }
-    guard MachinePath.isFolder(path) else {
+    guard UserPath.isFolder(path) else {
       throw value.failure("there is no folder \(path)", hint: "it is sought in \(plan.folder)")
     }
     guard NodeLayout.canShow(path) else {
@@ -48,7 +49,7 @@ extension ServerOptions {
     let state: StateFolder = StateFolder(of: path)
     let isElsewhere: Bool =
       program.serverWorkspace == nil && !state.isUsual
-      && MachinePath.isFolder("\(state.real)/\(StateFolder.tests)")
+      && UserPath.isFolder("\(state.real)/\(StateFolder.tests)")
     for node in cluster.roles[role].nodes {
       plan.layouts[node.denseIndex].workspace = path
       plan.layouts[node.denseIndex].stateFolder = isElsewhere ? state.real : nil

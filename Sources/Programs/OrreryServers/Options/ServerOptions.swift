@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryDrivers
 import OrreryLinux
 import OrreryTCP
@@ -271,7 +272,7 @@ struct ServerOptions: Sendable {
   ///
   /// A capsule names the folder of its scenario, as seen from where it was made; it may have been moved since.
   private mutating func findFolder(named folder: String?, beside file: String) {
-    let home: String = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
+    let home: String = file.folderPrefix
     let named: [String] = folder.map { $0.hasPrefix("/") ? [$0] : [home + $0, $0] } ?? []
     let words: [String] = programs.flatMap { program -> [String] in
       let archive: [String] =

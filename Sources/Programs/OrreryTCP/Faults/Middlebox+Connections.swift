@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryLinux
 import Determinism
 import OrreryCapture
@@ -46,7 +47,7 @@ extension Middlebox {
       let family: String = connection.dialogue.lastRequest?.summary.family ?? ""
       return "\(connection.remote.address) \(server) \(family)"
     }
-    let distinct: [String] = uses.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
+    let distinct: [String] = uses.withoutRepeats
     let use: String = distinct[Int(draw.purpose(2).below(UInt64(distinct.count)))]
     let alike: [Connection] = zip(candidates, uses).filter { $1 == use }.map(\.0)
     return alike[Int(draw.purpose(3).below(UInt64(alike.count)))]

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 
 /// The committed history of the application's table: what everything derived is compared with.
@@ -59,17 +60,5 @@ struct SourceHistory: Sendable {
   func find(_ value: Int64?, of key: UInt64, from first: Int) -> Int? {
     let all = versions[Int(key)]
     return (min(first, all.count)..<all.count).first { all[$0].value == value }
-  }
-}
-
-extension ChunkedLog {
-  /// The first index whose element is behind a point, by bisection.
-  fileprivate func partitioningIndex(where isBehind: (Element) -> Bool) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if isBehind(self[middle]) { high = middle } else { low = middle + 1 }
-    }
-    return low
   }
 }

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 
 /// What an observer remembers of a partition.
@@ -138,11 +139,7 @@ struct PartitionGhost: Sendable {
 
   /// The committed batches that overlap some offsets.
   func committedBatches(in offsets: Range<Offset>) -> ArraySlice<RecordBatch> {
-    var (low, high) = (0, log.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if log[middle].end <= offsets.lowerBound { low = middle + 1 } else { high = middle }
-    }
+    let low: Int = log.partitioningIndex { $0.end > offsets.lowerBound }
     return log[low...].prefix { $0.base < offsets.upperBound }
   }
 

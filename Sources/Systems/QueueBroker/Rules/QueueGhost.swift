@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 
 /// What an observer remembers of a queue.
@@ -83,11 +84,7 @@ struct MessageFate: Sendable {
 extension [MessageID] {
   /// Whether a message is in a sorted list: O(log n).
   func contains(sorted message: MessageID) -> Bool {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if self[middle] < message { low = middle + 1 } else { high = middle }
-    }
+    let low: Int = partitioningIndex { $0 >= message }
     return low < count && self[low] == message
   }
 }

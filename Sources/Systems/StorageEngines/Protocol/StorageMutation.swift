@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 
 /// A put or a delete; in memtables, SSTables and pages, an entry or a tombstone.
 public struct StorageMutation: Hashable, Sendable {
@@ -50,12 +51,7 @@ public struct StorageFailure: Error, Hashable, Sendable, CustomStringConvertible
 extension [StorageMutation] {
   /// The place of the first entry whose key is not below a key; the entries are sorted.
   func lowerBound(of key: UInt64) -> Int {
-    var (low, high) = (0, count)
-    while low < high {
-      let middle = (low + high) / 2
-      if self[middle].key < key { low = middle + 1 } else { high = middle }
-    }
-    return low
+    partitioningIndex { $0.key >= key }
   }
 
   func entry(of key: UInt64) -> StorageMutation? {

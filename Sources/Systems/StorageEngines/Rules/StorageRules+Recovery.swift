@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 
 /// What recovery yields: after a real restart, and in audits of what is synced.

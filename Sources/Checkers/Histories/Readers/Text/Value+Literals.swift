@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// The canonical spellings of what EDN and Fressian have, but `Value` has no case for.
 extension Value {
   /// A tagged value, which equals only one with the same tag and content.
@@ -38,8 +40,7 @@ extension Value {
     if code < 0x80, UInt8(code).isLetter || UInt8(code).isDigit {
       return .number("\\" + String(Unicode.Scalar(UInt8(code))))
     }
-    let digits = String(code, radix: 16)
-    return .number("\\u" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits)
+    return .number("\\u" + String(code, width: 4, radix: 16))
   }
 
   /// The key of a namespaced map, such as `:x` in `#:a{:x 1}`, with its namespace.

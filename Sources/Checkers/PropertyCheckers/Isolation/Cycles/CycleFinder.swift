@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Finds shortest cycles of each class in the cyclic components of a serialization graph.
 ///
 /// Whether a level is violated is decided by components alone, in linear time. Only the choice of

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Numbers sorted into numbered groups, packed one group after another.
 struct Grouping {
   private let starts: [Int32]
@@ -38,11 +40,7 @@ struct Grouping {
   /// The greatest member of a group below a limit, in O(log n).
   func lastMember(of group: Int32, below limit: Int32) -> Int32? {
     let places = places(of: group)
-    var (low, high) = (places.lowerBound, places.upperBound)
-    while low < high {
-      let middle = (low + high) >> 1
-      if members[middle] >= limit { high = middle } else { low = middle + 1 }
-    }
+    let low: Int = places.partitioningIndex { members[$0] >= limit }
     return low > places.lowerBound ? members[low - 1] : nil
   }
 }

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Why one transaction must be ordered before another, in 32 bits.
 struct Dependency {
   enum Kind: UInt8 {

@@ -1,3 +1,5 @@
+import OrreryBase
+
 extension Saturation {
   /// How many sessions the vector clocks cover in one pass, so that their memory stays linear.
   private static var clockWidth: Int { 64 }
@@ -76,11 +78,7 @@ extension Saturation {
     @inline(never)
     private mutating func search(_ run: Int, upTo limit: Int32) {
       let places = runs[run].places
-      var (low, high) = (Int(places.lowerBound), Int(places.upperBound))
-      while low < high {
-        let middle = (low + high) >> 1
-        if writers[middle] > limit { high = middle } else { low = middle + 1 }
-      }
+      let low: Int = Int(places.partitioningIndex { writers[Int($0)] > limit })
       runs[run].found = low > places.lowerBound ? writers[low - 1] : -1
       runs[run].next = low < places.upperBound ? writers[low] : .max
     }

@@ -1,5 +1,6 @@
 import Checking
 import Histories
+import OrreryBase
 
 /// The order of writes that causal memory demands beyond what happened before what.
 ///
@@ -22,13 +23,7 @@ struct CausalConstraints {
 
     /// The number of writes among so many first accesses of the session.
     func count(before place: Int32) -> Int {
-      var low = 0
-      var high = places.count
-      while low < high {
-        let middle = (low + high) / 2
-        if places[middle] < place { low = middle + 1 } else { high = middle }
-      }
-      return low
+      places.partitioningIndex { $0 >= place }
     }
   }
 

@@ -1,4 +1,5 @@
 import Checking
+import OrreryBase
 /// When the values of one register were in use, and by how much reads came too late.
 ///
 /// The zone of a value goes from the first end to the last start of the operations that wrote or
@@ -69,12 +70,6 @@ struct ReadZones {
 
   /// The smallest span of at least `least` without contradictions, looking below `most`.
   func smallestSpan(from least: Int64, to most: Int64) -> Int64 {
-    var low = least
-    var high = most
-    while low < high {
-      let middle = low + (high - low) / 2
-      if contradiction(middle) == nil { high = middle } else { low = middle + 1 }
-    }
-    return low
+    (least..<max(least, most)).partitioningIndex { contradiction($0) == nil }
   }
 }

@@ -1,6 +1,7 @@
 import Checking
 import Determinism
 import Histories
+import OrreryBase
 
 /// Reads that returned a value behind which newer writes had certainly taken effect.
 ///
@@ -86,13 +87,7 @@ struct StaleReads {
 
   /// The number of invocations before an event.
   private func place(_ event: Int, in invocations: [Int]) -> Int {
-    var low = 0
-    var high = invocations.count
-    while low < high {
-      let middle = (low + high) / 2
-      if invocations[middle] < event { low = middle + 1 } else { high = middle }
-    }
-    return low
+    invocations.partitioningIndex { $0 >= event }
   }
 }
 

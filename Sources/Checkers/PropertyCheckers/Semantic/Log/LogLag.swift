@@ -1,6 +1,7 @@
 import Checking
 import Determinism
 import Histories
+import OrreryBase
 
 /// How far consumers are behind producers.
 struct LogLag {

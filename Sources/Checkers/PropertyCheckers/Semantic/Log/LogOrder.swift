@@ -1,6 +1,7 @@
 import Determinism
 import Checking
 import Histories
+import OrreryBase
 
 /// Where the messages of each log are, from everything that polls and committed sends tell.
 ///

@@ -158,7 +158,7 @@ struct CampaignRunner {
   static func campaignToResume(
     _ options: CampaignOptions
   ) throws(CommandFailure) -> RecordedCampaign? {
-    guard options.resumes, let path = options.resultsPath, ScenarioFile.isFile(path),
+    guard options.resumes, let path = options.resultsPath, UserPath.isFile(path),
       try !ResultsFile.lines(at: path).isEmpty
     else { return nil }
     return try RecordedCampaign(path)

@@ -21,7 +21,7 @@ enum CapsuleFile {
 
   /// The capsules that a path means: itself, or all in a folder in alphabetical order.
   static func paths(at path: String) throws(CommandFailure) -> [String] {
-    guard ScenarioFile.isFolder(path) else { return [path] }
+    guard UserPath.isFolder(path) else { return [path] }
     let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
     let capsules = names.filter { $0.hasSuffix(suffix) }.sorted().map { "\(path)/\($0)" }
     guard !capsules.isEmpty else {
@@ -34,7 +34,7 @@ enum CapsuleFile {
   ///
   /// Settings do not count. One that cannot be understood any more may belong to any, so it is among them.
   static func kept(of scenarios: [String], in product: Product) -> [String] {
-    guard ScenarioFile.isFolder(GoldenFile.folder) else { return [] }
+    guard UserPath.isFolder(GoldenFile.folder) else { return [] }
     let names = scenarios.map { $0.prefix { $0 != "?" } }
     return ((try? paths(at: GoldenFile.folder)) ?? []).filter { path in
       guard let file = try? product.scenarioToInspect(path) else { return true }

@@ -208,7 +208,7 @@ struct CapsuleReplay {
   private static func stale(
     _ path: String, because failure: CommandFailure
   ) throws(CommandFailure) -> Result {
-    guard !failure.isCutOff, ScenarioFile.isFile(path), path.hasSuffix(CapsuleFile.suffix) else {
+    guard !failure.isCutOff, UserPath.isFile(path), path.hasSuffix(CapsuleFile.suffix) else {
       throw failure
     }
     try ScenarioFile.refuseLaterVersion(at: path)

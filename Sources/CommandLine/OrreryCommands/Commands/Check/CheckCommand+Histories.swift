@@ -1,3 +1,4 @@
+import OrreryPlatform
 import Terminal
 
 /// Histories as other verbs take them.
@@ -27,7 +28,7 @@ extension CommandContext {
   /// The file that the command line names, if it holds a history rather than a scenario or a capsule.
   var historyFile: String? {
     arguments.words.first {
-      ScenarioFile.isFile($0) && !$0.hasSuffix(".json5") && !$0.hasSuffix(CapsuleFile.suffix)
+      UserPath.isFile($0) && !$0.hasSuffix(".json5") && !$0.hasSuffix(CapsuleFile.suffix)
     }
   }
 }

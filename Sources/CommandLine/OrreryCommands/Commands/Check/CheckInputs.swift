@@ -24,7 +24,7 @@ struct CheckInputs {
   }
 
   private static func files(_ word: String) throws(CommandFailure) -> [String] {
-    guard word != "-", ScenarioFile.isFolder(word) else { return [word] }
+    guard word != "-", UserPath.isFolder(word) else { return [word] }
     let folder = word.hasSuffix("/") ? String(word.dropLast()) : word
     let paths = StoreFolder.histories(in: folder)
     guard !paths.isEmpty else {

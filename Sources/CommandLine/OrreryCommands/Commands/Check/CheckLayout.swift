@@ -141,19 +141,7 @@ struct CheckLayout: Sendable {
     for option in [OptionName<String>.format, .key, .order, .rename, .loneCompletions] {
       if let value = context.arguments[option] { words += ["--\(option.text)", value] }
     }
-    return (words + ["--explain"]).map(Self.quoted).joined(separator: " ")
-  }
-
-  /// A word as a shell reads it back.
-  private static func quoted(_ word: String) -> String {
-    let isPlain = word.allSatisfy {
-      $0.isASCII && ($0.isLetter || $0.isNumber) || "_-./=,:@+".contains($0)
-    }
-    if isPlain, !word.isEmpty { return word }
-    let printable = PrintableText(word).description
-    guard printable != word else { return "'\(word.replacing("'", with: #"'\''"#))'" }
-    // Only these quotes understand escapes.
-    return "$'\(PrintableText(word.replacing("\\", with: "\\\\").replacing("'", with: "\\'")))'"
+    return (words + ["--explain"]).map { ShellWord($0).description }.joined(separator: " ")
   }
 
   /// What can be said about a history that was not judged to the end.

@@ -45,7 +45,7 @@ struct MaelstromCommand {
         "\(Program.name) maelstrom: --bin must name the program to test\n"
           + "  such as --bin ./node\n", code: .usage)
     }
-    let isHere = !program.contains("/") && ScenarioFile.isFile(program)
+    let isHere = !program.contains("/") && UserPath.isFile(program)
     return [isHere ? "./\(program)" : program] + context.arguments.words.dropFirst()
   }
 

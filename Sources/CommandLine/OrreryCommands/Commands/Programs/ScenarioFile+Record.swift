@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryBase
 import OrreryImages
 import OrreryLinux
 import OrreryServers
@@ -25,7 +26,7 @@ extension ScenarioFile {
     // A checksum would give away a short password.
     let secret: [String] = programs.areServers ? scenario.secretFiles : []
     let copied: [String] = inputs.flatMap(\.files).filter {
-      !secret.contains($0) && !ComposeVariables.isFile(named: $0.split(separator: "/").last ?? "")
+      !secret.contains($0) && !ComposeVariables.isFile(named: $0.fileName)
     }
     let files = ProgramFiles(
       commands: programs.commands, files: copied, serversIn: programs.folder)

@@ -161,7 +161,7 @@ struct ServerFiles {
 
   /// The folder with the files of a run; nil if none have been written.
   func keptFolder(of seed: UInt64) -> String? {
-    ScenarioFile.isFolder(folder(of: seed)) ? folder(of: seed) : nil
+    UserPath.isFolder(folder(of: seed)) ? folder(of: seed) : nil
   }
 
   /// Only the logs can be read while the run goes on.

@@ -1,4 +1,5 @@
 import Exploration
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 import OrreryRunners
@@ -127,7 +128,7 @@ struct ChangedTests {
   private static func isDefined(_ test: TestName, in file: String) -> Bool {
     let endsPath = { (ending: String) in !ending.isEmpty && "/\(file)".hasSuffix("/" + ending) }
     if file.hasSuffix(goTestEnding) {
-      let folder: String = file.split(separator: "/").dropLast().joined(separator: "/")
+      let folder: String = file.parentFolder ?? ""
       return !folder.isEmpty && test.group.hasSuffix("/" + folder)
     }
     return endsPath(test.name.before("::") ?? "")

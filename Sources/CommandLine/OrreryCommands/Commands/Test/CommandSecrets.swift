@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryCapture
 import OrreryImages
 import OrreryLinux
@@ -72,7 +73,7 @@ struct CommandSecrets {
 
   /// Returns an argument for a script of `sh` that begins with the lines of `parameters`.
   func scripted(_ word: String) -> String {
-    spelling(of: word, quoting: NativeBuild.quoted, naming: \.name)
+    spelling(of: word, quoting: \.shellQuoted, naming: \.name)
   }
 
   /// Returns the lines with which a stored script takes the secrets in some words from its arguments, and those.

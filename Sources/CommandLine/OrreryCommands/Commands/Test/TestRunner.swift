@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryImport
 import OrreryLinux
 import OrreryPlatform
@@ -83,7 +84,7 @@ struct TestRunner {
   private func built() throws(CommandFailure) -> [String]? {
     guard let environment = command.environment.map(environment.followed) else { return nil }
     let words: [String] = command.inner
-    let name: String = String(words[0].split(separator: "/").last ?? "")
+    let name: String = words[0].fileName
     if name == "go", let start = GoBuild.start(in: words) {
       return try GoBuild.command(for: words, from: start, with: environment, in: context)
     }

@@ -1,3 +1,4 @@
+import OrreryBase
 import Terminal
 import Determinism
 import OrreryImport
@@ -29,7 +30,7 @@ struct TestScenario {
 
   /// `base` is a scenario with the servers, or any part of one; its `clients` may have `env`.
   init(of command: [String], named program: String, on date: String, around base: JSON5Value) {
-    let stem: Substring = program.split(separator: "/").last ?? ""
+    let stem: String = program.fileName
     name = String(stem.map { $0.isASCII && ($0.isLetter || $0.isNumber) ? $0 : "-" }.prefix(40))
     let empty: JSON5Value = .object(of: [])
     let system: JSON5Value = base[["system"]] ?? .object(of: [("protocol", .text("programs"))])

@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Recognises the software that a container runs, such as Kafka, and reads its settings from environment variables and
 /// arguments as its image does.
 extension Container {

@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// Extracts settings of Kafka, PostgreSQL and the like from the containers and Spring applications in the user's files.

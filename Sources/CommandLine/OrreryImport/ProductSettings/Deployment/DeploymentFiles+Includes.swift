@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// Follows `spring.config.import`, and Compose's `include` and `extends`.

@@ -1,3 +1,4 @@
+import OrreryBase
 package import Text
 
 /// The user's Compose files, Kubernetes manifests, Spring files and `.env` files, searched for settings of software

@@ -1,3 +1,4 @@
+import OrreryBase
 import Text
 
 /// A Spring Boot application's configuration, merged from files such as `application.yml`, its environment and its

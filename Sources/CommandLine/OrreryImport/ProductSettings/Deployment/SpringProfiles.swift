@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// The active profiles of a Spring application, which decide what files and documents apply.
 struct SpringProfiles {
   /// The limit on the number of active Spring profiles, which bounds the work for profile groups that name further

@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 import Scenarios

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryTCP
 import ProtocolKit
 import Simulation
@@ -158,7 +159,7 @@ final class TestEpisodes {
       Sentence.list(
         nodes.map {
           cluster[$0].isClient ? "the tests" : cluster.options.cluster.roles[cluster[$0].role].name
-        }.distinct)
+        }.withoutRepeats)
     }
     var (victims, peers, request): ([NodeID], [NodeID], String?) = (entry.fault.victims, [], nil)
     for (name, value) in entry.scripted {

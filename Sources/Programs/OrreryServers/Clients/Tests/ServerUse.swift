@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryTCP
 import ProtocolKit
 import Scenarios
@@ -44,7 +45,7 @@ struct ServerUse {
     }
     let unused: [String] = servers.filter { !used.contains($0.role) }.map {
       cluster.options.cluster.roles[$0.role].name
-    }.distinct
+    }.withoutRepeats
     guard !unused.isEmpty else { return }
     let scenario: Scenario = cluster.options.control.scenario
     let hasFaults: Bool = !scenario.profile.entries.isEmpty || !scenario.script.entries.isEmpty

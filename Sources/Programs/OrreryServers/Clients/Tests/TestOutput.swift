@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryCapture
 import OrreryRunners
 import Text

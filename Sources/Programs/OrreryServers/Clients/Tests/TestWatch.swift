@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryTCP
 import ProtocolKit
 import Supervisor
@@ -48,7 +49,7 @@ extension ProgramSurvey {
   /// What its threads wait in, as a clause; alike threads are counted.
   var words: String {
     guard waits.count > 1 else { return waits.first.map { "it waits in \($0)" } ?? "it computes" }
-    let kinds: [String] = waits.distinct
+    let kinds: [String] = waits.withoutRepeats
     let counted: [String] = kinds.prefix(8).map { kind in
       let count: Int = waits.count { $0 == kind }
       return count == 1 ? kind : "\(kind) (\(count) threads)"

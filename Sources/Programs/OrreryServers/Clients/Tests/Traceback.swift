@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryDrivers
 import Supervisor
 import Text
@@ -100,7 +101,7 @@ struct Traceback {
   private static func go(_ line: String, above next: String) -> Frame? {
     guard next.hasPrefix("\t"), next.has(".go:"), !next.has("_testmain.go"),
       !libraries.contains(where: line.hasPrefix), let end = line.lastIndex(of: "("),
-      let place = next.trimmed.split(separator: " ").first?.split(separator: "/").last
+      let place = next.trimmed.split(separator: " ").first?.fileName
     else { return nil }
     return Frame(function: String(line[..<end]), place: String(place))
   }

@@ -1,5 +1,6 @@
 #if os(Linux)
 import CSupervisor
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 import Synchronization
@@ -46,7 +47,7 @@ final class FunctionTable: Sendable {
   static func of(_ file: Descriptor, isProgram: Bool) -> FunctionTable? {
     let identity = FileIdentity(file.status)
     if let table = known.withLock({ $0[identity] }) { return table }
-    let name = String(file.path?.split(separator: "/").last ?? "")
+    let name = file.path?.fileName ?? ""
     let contents: String = "\(name) \(orrery_checksum("/proc/self/fd/\(file.number)"))"
     guard
       let table = distinct.withLock({ $0[contents] })

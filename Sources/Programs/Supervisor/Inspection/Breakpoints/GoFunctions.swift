@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryLinux
 
 /// Reads Go's `pclntab`, which a stripped program keeps, in the layouts of Go 1.2, 1.16, and 1.18 and later.
@@ -46,7 +47,7 @@ struct GoFunctions {
     let own: Int = files.last { $0.value == files[0].value }?.end ?? 1
     let line: Int? = table.runs(at: record &+ 20, through: min(offset - function.offset, own - 1))
       .last?.value
-    return line.map { (String(function.source.split(separator: "/").last ?? ""), $0) }
+    return line.map { (function.source.fileName, $0) }
   }
 
   private static func find(in file: CodeFile) -> (table: GoFunctions, base: Int)? {

@@ -1,5 +1,6 @@
 #if os(Linux)
 import CSupervisor
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 
@@ -89,7 +90,7 @@ struct GDBFiles {
     let folder: String = "/proc/\(thread.identifier)"
     guard path != thread.executable else { return .open(folder + "/exe", flags: O_RDONLY) }
     guard !path.hasPrefix("/proc/") else {
-      let name: Substring = path.split(separator: "/").last ?? ""
+      let name: String = path.fileName
       guard name == "maps" || name == "smaps" else { return nil }
       return Descriptor.open("\(folder)/\(name)", flags: O_RDONLY)
     }

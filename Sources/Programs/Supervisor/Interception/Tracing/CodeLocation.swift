@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 
@@ -19,7 +20,7 @@ struct CodeLocation: CustomStringConvertible {
   }
 
   var description: String {
-    let name: Substring = file.split(separator: "/").last ?? ""
+    let name: String = file.fileName
     return function.map { "\($0) of \(name)" } ?? "\(name)+0x\(String(offset, radix: 16))"
   }
 
@@ -27,7 +28,7 @@ struct CodeLocation: CustomStringConvertible {
   static func isInterpreter(_ thread: pid_t) -> Bool {
     let path: String? = try? FileManager.default.destinationOfSymbolicLink(
       atPath: "/proc/\(thread)/exe")
-    return ["python", "ruby"].contains { path?.split(separator: "/").last?.hasPrefix($0) == true }
+    return ["python", "ruby"].contains { path?.fileName.hasPrefix($0) == true }
   }
 
   private static func function(at offset: Int, in file: Descriptor) -> String? {

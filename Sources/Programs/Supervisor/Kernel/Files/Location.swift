@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryDisk
 import OrreryLinux
 import OrreryPlatform
@@ -70,7 +71,7 @@ final class Location {
     if let resolved { return call.kernel.view.open(resolved) }
     // A magic link still leads to a file that has lost its name.
     guard let last = walk?.steps.last, case .magicLink(let real, _, _) = last.entry,
-      whole.split(separator: "/").last == last.path.split(separator: "/").last
+      whole.fileName == last.path.fileName
     else { return nil }
     return Descriptor.open("/proc/" + real, flags: Linux.pathOnly)
   }

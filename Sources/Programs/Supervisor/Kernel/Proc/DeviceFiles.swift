@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryTCP
 
 /// Generates a node's simulated `/sys`.

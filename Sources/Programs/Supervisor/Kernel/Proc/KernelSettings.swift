@@ -1,5 +1,6 @@
 #if os(Linux)
 import Determinism
+import OrreryBase
 import OrreryPlatform
 import OrreryTCP
 

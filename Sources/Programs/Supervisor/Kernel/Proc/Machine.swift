@@ -1,4 +1,6 @@
 #if os(Linux)
+import OrreryBase
+
 /// The virtual hardware that a program sees: its number of processors and its memory.
 struct Machine {
   static let pageSize: Int = 4_096

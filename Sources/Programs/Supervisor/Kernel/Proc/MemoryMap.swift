@@ -1,5 +1,6 @@
 #if os(Linux)
 import Determinism
+import OrreryBase
 import OrreryDisk
 import OrreryLinux
 import OrreryPlatform

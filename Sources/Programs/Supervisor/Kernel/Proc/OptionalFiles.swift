@@ -1,4 +1,6 @@
 #if os(Linux)
+import OrreryBase
+
 /// The files of `/proc` and `/sys` that an ordinary virtual machine may lack too.
 ///
 /// A program that looks for one is not reported as using a feature that Orrery does not simulate.
@@ -38,11 +40,11 @@ enum OptionalFiles {
     let pattern: String = path.reduce(into: "") { text, letter in
       if !letter.isNumber { text.append(letter) } else if text.last != "N" { text.append("N") }
     }
-    guard let slash = pattern.lastIndex(of: "/"), let listed = names[String(pattern[..<slash])]
+    guard let folder = pattern.parentFolder, let listed = names[folder]
     else {
       return false
     }
-    return listed.split(separator: " ").contains(pattern[slash...].dropFirst())
+    return listed.split(separator: " ").contains(pattern.fileName[...])
   }
 }
 #endif

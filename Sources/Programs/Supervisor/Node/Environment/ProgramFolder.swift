@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 
@@ -34,7 +35,7 @@ final class ProgramFolder: @unchecked Sendable {
         unlink(entry)
         guard symlink(paths[0], entry) == 0 else { throw .notStarted(call: "symlink", code: errno) }
       }
-      sources.insert(Self.folder(of: paths[0]))
+      sources.insert(FileTree.folder(of: paths[0]))
       if FileTree.link(at: paths[0]) != nil {
         temporaryEntries.formUnion(
           OutwardLinks.temporaryEntries(behind: paths[0]).filter { $0.hasPrefix("/tmp/") })
@@ -52,13 +53,13 @@ final class ProgramFolder: @unchecked Sendable {
     let scripts: [String] = Array(paths.prefix(while: isShellScript))
     let isOfVirtualEnvironment: Bool =
       ["python", "pypy"].contains(where: name.hasPrefix)
-      && access(folder(of: paths[0]) + "/../pyvenv.cfg", F_OK) == 0
+      && access(FileTree.folder(of: paths[0]) + "/../pyvenv.cfg", F_OK) == 0
     guard !scripts.isEmpty || isOfVirtualEnvironment else { return nil }
     // The shell's `.` searches `PATH` too.
     let reading: [String] = scripts.prefix(1).map {
-      "if [ \"${0##*/}\" != \(quoted(name)) ]; then . \(quoted($0)); return; fi"
+      "if [ \"${0##*/}\" != \(name.shellQuoted) ]; then . \($0.shellQuoted); return; fi"
     }
-    let tries: [String] = scripts.map(quoted).map { script in
+    let tries: [String] = scripts.map(\.shellQuoted).map { script in
       """
       case $ORRERY_TRIED in *"<$$>"\(script):*) ;; *)
         export ORRERY_TRIED="$ORRERY_TRIED<$$>"\(script):
@@ -67,7 +68,7 @@ final class ProgramFolder: @unchecked Sendable {
       """
     }
     let last: String =
-      paths.dropFirst(scripts.count).first.map { "exec \(quoted($0)) \"$@\"" }
+      paths.dropFirst(scripts.count).first.map { "exec \($0.shellQuoted) \"$@\"" }
       ?? "echo \"${0##*/}: not found\" >&2; exit 127"
     return (["#!/bin/sh"] + reading + tries + [last, ""]).joined(separator: "\n")
   }
@@ -77,14 +78,6 @@ final class ProgramFolder: @unchecked Sendable {
     guard start.starts(with: "#!".utf8) else { return false }
     let line: String = String(decoding: start.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self)
     return line.split(separator: " ").contains { $0.hasSuffix("sh") }
-  }
-
-  private static func folder(of path: String) -> String {
-    path.lastIndex(of: "/").map { String(path[..<$0]) } ?? path
-  }
-
-  private static func quoted(_ word: String) -> String {
-    "'\(word.replacing("'", with: #"'\''"#))'"
   }
 }
 #endif

@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 
@@ -23,7 +24,7 @@ enum SearchPath {
   /// Returns a program's path with a system folder such as `/bin` replaced by its canonical name, such as `/usr/bin`
   /// where `/bin` links there.
   static func spelling(ofProgram path: String) -> String {
-    path.lastIndex(of: "/").map { spelling(ofFolder: String(path[..<$0])) + path[$0...] } ?? path
+    path.parentFolder.map { spelling(ofFolder: $0) + path.dropFirst($0.count) } ?? path
   }
 
   /// The programs for which the user's `PATH` finds another file than the system folders (`/usr/bin` and so on) do,

@@ -1,3 +1,4 @@
+import OrreryBase
 package import OrreryImages
 import OrreryLinux
 import OrreryPlatform

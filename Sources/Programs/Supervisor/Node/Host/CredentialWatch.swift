@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryCapture
 import OrreryImages
 import OrreryLinux
@@ -36,7 +37,7 @@ final class CredentialWatch {
       let bytes: [UInt8] =
         call.kernel.view.reading(path)?.bytes(
           at: 0, count: min(file.status.st_size, CredentialFile.mostBytes)) ?? []
-      secrets.learn(kind.secrets(in: bytes, named: name.split(separator: "/").last ?? ""))
+      secrets.learn(kind.secrets(in: bytes, named: name.fileName))
     }
   }
 
@@ -48,7 +49,7 @@ final class CredentialWatch {
   }
 
   private static func isDotFile(_ path: String) -> Bool {
-    path.split(separator: "/").last?.hasPrefix(".") == true
+    path.fileName.hasPrefix(".")
   }
 }
 #endif

@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryCapture
 import OrreryDisk
 import OrreryImages
@@ -86,7 +87,7 @@ extension Host {
 
   private func isSecret(_ path: String) -> Bool {
     path.isPath(within: NodePaths.secrets)
-      || ComposeVariables.isFile(named: path.split(separator: "/").last ?? "")
+      || ComposeVariables.isFile(named: path.fileName)
   }
 
   /// Masks the secrets in a file's bytes; in a binary file, secrets that are plain words are left as they are.

@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryLinux
 
 /// The signs that a node's programs keep state on it: that they have ever synced, locked or written data files.

@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryImages
 import OrreryLinux
 import OrreryPlatform

@@ -1,5 +1,6 @@
 #if os(Linux)
 import CSupervisor
+import OrreryBase
 import OrreryDisk
 import OrreryLinux
 import OrreryPlatform

@@ -1,4 +1,5 @@
 package import Determinism
+import OrreryBase
 package import OrreryCapture
 package import OrreryImages
 import OrreryLinux
@@ -215,7 +216,7 @@ extension HostPlan {
   ///
   /// The result is the argument for `ServerHost.install`.
   package func copies(of paths: [String]) -> [(source: String, name: String)] {
-    paths.map { ("\(folder)/\($0)", String($0.split(separator: "/").last ?? "")) }
+    paths.map { ("\(folder)/\($0)", $0.fileName) }
   }
 
   /// Translates a word of a command into the path that a node sees, if it names a file in the scenario's folder or
@@ -228,7 +229,7 @@ extension HostPlan {
 
   var zone: NameZone { NameZone(names: names, services: services, hostnames: hostnames) }
 
-  package var hasFolder: Bool { MachinePath.isFolder(folder) }
+  package var hasFolder: Bool { UserPath.isFolder(folder) }
 
   /// Whether a word of a command is the relative path of a file in the scenario's folder.
   ///

@@ -1,5 +1,6 @@
 #if os(Linux)
 import CSupervisor
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 import Synchronization

@@ -1,5 +1,6 @@
 #if os(Linux)
 import CSupervisor
+import OrreryBase
 import OrreryImages
 import OrreryLinux
 import OrreryPlatform
@@ -135,7 +136,7 @@ final class NodeLayer {
   ///
   /// `source` is the real folder that holds the entry.
   private func show(_ path: String, from source: String) throws(ProgramFailure) {
-    let original: String = source + path[(path.lastIndex(of: "/") ?? path.startIndex)...]
+    let original: String = source + path.dropFirst(path.parentFolder?.count ?? 0)
     guard let status = FileTree.status(of: base.reaching(original)) else { return }
     if status.isDirectory || path == "/etc" {
       if makeFolder(path) { try showFolder(path) }

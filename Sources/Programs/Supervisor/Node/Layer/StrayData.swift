@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryLinux
 
 /// A file that a node has written outside its simulated disk and that may hold data, which no disk fault then reaches.

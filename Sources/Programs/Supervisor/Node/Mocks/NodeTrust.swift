@@ -1,5 +1,6 @@
 #if os(Linux)
 import Determinism
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 
@@ -65,7 +66,7 @@ final class NodeTrust {
     guard let text = path.text, !text.isEmpty, !text.isPath(within: NodePaths.certificates) else {
       return nil
     }
-    let name: String = text.lastIndex(of: "/").map { String(text[$0...].dropFirst()) } ?? text
+    let name: String = text.fileName
     if name == "cacerts" {
       // A store that the node has written began as ours.
       guard ["/security/cacerts", "/java/cacerts"].contains(where: path.whole.hasSuffix),

@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 
@@ -39,7 +40,7 @@ struct RuntimeHook {
   /// may get a hook.
   init?(for thread: TracedThread, with stack: InitialStack) {
     guard let program = FileTree.link(at: "/proc/\(thread.identifier)/exe"), stack.lists[0] > 0,
-      let name = program.split(separator: "/").last,
+      case let name = program.fileName,
       ["java", "python"].contains(name) || name.hasPrefix("python3")
     else { return nil }
     (self.thread, self.program, isJava) = (thread, program, name == "java")

@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryBase
 import OrreryLinux
 
 /// Tells the compilers and launchers that a test command starts from the programs under test.
@@ -22,7 +23,7 @@ struct ProgramKind {
   /// Looks at the program that a thread has just executed.
   init(of thread: TracedThread, in layout: NodeLayout) {
     let path: String = FileTree.link(at: "/proc/\(thread.identifier)/exe") ?? ""
-    let name: String = String(path.split(separator: "/").last ?? "")
+    let name: String = path.fileName
     self.name = name
     var stem: Substring =
       name.firstRange(of: Self.targetEnding).map { name[$0.upperBound...] } ?? name[...]

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 
 /// The records of a partition as one replica has them, in segments.
 ///
@@ -12,12 +13,7 @@ struct PartitionLog: Sendable {
 
     /// The place of the batch with an offset, or of the first one behind it.
     func index(of offset: Offset) -> Int {
-      var (low, high) = (0, batches.count)
-      while low < high {
-        let middle = (low + high) / 2
-        if batches[middle].end <= offset { low = middle + 1 } else { high = middle }
-      }
-      return low
+      batches.partitioningIndex { $0.end > offset }
     }
   }
 

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import Workloads
 
 /// What comes of carrying out the records of a log in order: rows, and what became of operations.
@@ -88,11 +89,7 @@ struct Database: Sendable {
 
   /// The first rows of a key range.
   func rows(in keys: Range<UInt64>, limit: Int) -> [DatabaseRow] {
-    var (low, high) = (0, rows.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if rows.keys[middle] < keys.lowerBound { low = middle + 1 } else { high = middle }
-    }
+    let low: Int = rows.keys.partitioningIndex { $0 >= keys.lowerBound }
     return (low..<rows.count).prefix(limit).prefix { rows.keys[$0] < keys.upperBound }
       .map { DatabaseRow(rows.keys[$0], values: rows.values[$0]) }
   }

@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 
 /// The pages in memory, over the data file.

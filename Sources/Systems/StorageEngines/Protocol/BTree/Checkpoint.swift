@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 
 /// What the file `control` says: where redo starts, and the LSN that every page has at least.

@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 
@@ -29,7 +30,7 @@ enum BuildSources {
   /// Whether a file's name is that of source code or of a manifest.
   static func hasNameOfCode(_ path: String) -> Bool {
     codeEndings.contains(where: path.hasSuffix)
-      || manifests.contains(String(path.split(separator: "/").last ?? ""))
+      || manifests.contains(path.fileName)
   }
 
   /// Whether a file is certainly part of a build, by its name or by a folder in which tools take every file.

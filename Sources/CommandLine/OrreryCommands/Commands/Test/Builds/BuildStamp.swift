@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 import Reporting
@@ -106,7 +107,7 @@ struct BuildStamp: Codable {
   private static func missingBuild(of file: ScenarioFile) -> String? {
     command(of: file).first {
       $0.hasPrefix(BuildFolder.seenRoot + "/")
-        && !ScenarioFile.isFile(StateFolder.path(seenAs: $0, in: file.workspace ?? "."))
+        && !UserPath.isFile(StateFolder.path(seenAs: $0, in: file.workspace ?? "."))
     }.map { "\($0) was removed" }
   }
 

@@ -62,7 +62,4 @@ enum NativeBuild {
     }
     return (lines, child.wait() == .code(0))
   }
-
-  /// A word for any `sh`; `ShellWord` may need bash.
-  static func quoted(_ word: String) -> String { LaunchScript.quoted(word) }
 }

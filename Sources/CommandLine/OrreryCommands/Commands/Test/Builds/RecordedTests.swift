@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryRunners
 import Terminal
 import OrreryLinux
@@ -78,7 +79,7 @@ enum RecordedTests {
   /// The program's file name after its folder, which is relative to the current one if it lies in that.
   static func name(of launch: Launch) -> String {
     let top: String = FileManager.default.currentDirectoryPath
-    let file: Substring = launch.program.split(separator: "/").last ?? ""
+    let file: String = launch.program.fileName
     return String("\(launch.folder)/\(file)".trimmingPrefix(top + "/"))
   }
 
@@ -117,7 +118,7 @@ enum RecordedTests {
     var program: String? = launch.copy == nil ? spelling(of: launch.program) : nil
     if program == nil {
       // Tests may expect the name that their tool gives a program, such as NAME.test.
-      let name: String = "\(number)/\(launch.program.split(separator: "/").last ?? "")"
+      let name: String = "\(number)/\(launch.program.fileName)"
       let target: String = "\(folder.draft)/\(name)"
       guard mkdir("\(folder.draft)/\(number)", 0o755) == 0,
         launch.copy.map({ rename($0, target) == 0 })
@@ -134,7 +135,7 @@ enum RecordedTests {
 
   /// How the script names a file of its build.
   static func spelling(of file: String, in folder: BuildFolder) -> String {
-    let path: String = NativeBuild.quoted("\(folder.path)/\(file)")
+    let path: String = "\(folder.path)/\(file)".shellQuoted
     return #""$top"/"# + path
   }
 
@@ -142,8 +143,8 @@ enum RecordedTests {
   static func spelling(of path: String) -> String? {
     let top: String = FileManager.default.currentDirectoryPath
     if path.isPath(within: top) {
-      return #""$top""# + NativeBuild.quoted(String(path.trimmingPrefix(top)))
+      return #""$top""# + String(path.trimmingPrefix(top)).shellQuoted
     }
-    return path.isPath(within: "/tmp") ? nil : NativeBuild.quoted(path)
+    return path.isPath(within: "/tmp") ? nil : path.shellQuoted
   }
 }

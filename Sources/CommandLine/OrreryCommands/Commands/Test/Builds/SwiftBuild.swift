@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 import OrreryRunners
@@ -99,10 +100,10 @@ enum SwiftBuild {
       if options.isParallel {
         let file: String = "tests-\(index + 1)"
         try OutputFile.write(tests.joined(separator: "\n") + "\n", to: "\(folder.draft)/\(file)")
-        let count: String = NativeBuild.quoted(options.all("--num-workers").last ?? workers)
+        let count: String = (options.all("--num-workers").last ?? workers).shellQuoted
         lines.append("xctest_each \(count) \(RecordedTests.spelling(of: file, in: folder))")
       } else {
-        let names: String = NativeBuild.quoted(tests.joined(separator: ","))
+        let names: String = tests.joined(separator: ",").shellQuoted
         lines.append(tests.count == program.tests.count ? "xctest" : "xctest \(names)")
       }
     }

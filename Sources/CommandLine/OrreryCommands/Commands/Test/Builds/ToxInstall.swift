@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryRunners
 import Terminal
 
@@ -16,7 +17,7 @@ enum ToxInstall {
 
   /// Whether a command makes tox run tests.
   static func accepts(_ words: [String]) -> Bool {
-    let name: Substring = words[0].split(separator: "/").last ?? ""
+    let name: String = words[0].fileName
     let isModule: Bool = name.hasPrefix("python") && words.dropFirst().starts(with: ["-m", "tox"])
     guard name == "tox" || isModule else { return false }
     let start: Int = isModule ? 3 : 1

@@ -2,6 +2,7 @@ import Determinism
 import Exploration
 import OrreryCapture
 import OrreryLinux
+import OrreryPlatform
 import OrreryRunners
 import OrreryServers
 import ProtocolKit
@@ -134,7 +135,7 @@ extension CauseSearch {
     guard varied.allSatisfy(possible.contains), !varied.isEmpty || !tests.isEmpty,
       lab.context.arguments[.with] == nil
     else { return nil }
-    let isPath = { (word: String) in MachinePath.isFile(word) || MachinePath.isFolder(word) }
+    let isPath = { (word: String) in MachinePath.isFile(word) || UserPath.isFolder(word) }
     let isWhole: Bool = tests.isEmpty && !varied.contains(.order)
     let named: [String] = TestRunner.namingEveryTest(typed)
     let known: [String] = JestShuffle.isMarked(named) ? named : typed
