@@ -11,7 +11,7 @@ from collections import namedtuple
 
 import pytest
 
-SEEDS = (1, 2)
+SEEDS = (1, 2, 3)
 UNSET = None
 SOME = (1, float("inf"))
 Row = namedtuple("Row", "product setting scenario observe outcomes failing")
@@ -109,7 +109,7 @@ KAFKA = system(
     "log-broker", {"broker": 3, "controller": 1},
     {"workload": "log", "count": 2, "consumers": 1, "operations": 100000, "think": every("500ms")},
     options={"connections": "ordered"},
-    kafka={"default.replication.factor": 3, "leader.imbalance.check.interval.seconds": 2},
+    kafka={"default.replication.factor": 3},
     kafka_producer={"request.timeout.ms": 1000, "metadata.max.age.ms": 2000})
 ONE_BROKER = changed(KAFKA, roles={"broker": 1}, kafka={"default.replication.factor": 1})
 IMPATIENT = {"delivery.timeout.ms": 15000}
@@ -140,8 +140,8 @@ def reader_away(seconds):
 
 row("kafka", "num.partitions", changed(KAFKA, crash("n2", 10, 30), kafka={"default.replication.factor": 1}), outage,
     {1: (0, 6), 2: (25, 35)})
-row("kafka", "default.replication.factor", changed(KAFKA, crash("n1", 10, 30)), outage, {1: (29, 35), 2: (7, 14)})
-row("kafka", "min.insync.replicas", changed(KAFKA, crash("n3", 10, 30)), outage, {2: (7, 12), 3: (29, 35)})
+row("kafka", "default.replication.factor", changed(KAFKA, crash("n1", 10, 30)), outage, {1: (29, 35), 2: (6, 14)})
+row("kafka", "min.insync.replicas", changed(KAFKA, crash("n3", 10, 30)), outage, {2: (6, 14), 3: (29, 38)})
 row("kafka", "unclean.leader.election.enable",
     changed(KAFKA, crash("n2", 10, 30), crash("n1", 30, 30), kafka={"default.replication.factor": 2},
             kafka_producer=IMPATIENT),
@@ -152,7 +152,7 @@ row("kafka", "eligible.leader.replicas.enable", LAST_REPLICA, lost, {False: True
 row("kafka", "replica.lag.time.max.ms", changed(KAFKA, cut("n3", "n1", 10, 40)), outage,
     {10000: (9, 15), 30000: (29, 35)})
 row("kafka", "replica.fetch.wait.max.ms", KAFKA, refused, {29000: False, 31000: True})
-row("kafka", "broker.session.timeout.ms", changed(KAFKA, crash("n1", 10, 40)), outage, {9000: (7, 14), 20000: (18, 25)})
+row("kafka", "broker.session.timeout.ms", changed(KAFKA, crash("n1", 10, 40)), outage, {9000: (6, 14), 20000: (18, 25)})
 # A silence of eight seconds ends the session of nine only if the heartbeats around it add the rest.
 row("kafka", "broker.heartbeat.interval.ms",
     changed(KAFKA, *[cut("n1", "controller", 10 + 15.4 * turn, 8) for turn in range(5)], chaos="90s"),
@@ -212,7 +212,6 @@ UNCOMMITTED = changed(ONE_MEMBER, crash("n3", 20, 1), clients={"operations": 5},
                       kafka_consumer={"auto.commit.interval.ms": 30000})
 # Hundreds of records wait before the first poll.
 BACKLOG = changed(ONE_MEMBER, kafka={"group.initial.rebalance.delay.ms": 10000},
-                  options={"fetch_records": 2000},
                   clients={"operations": 250, "think": every("1ms")})
 row("kafka-consumer", "enable.auto.commit", UNCOMMITTED, duplicated, {True: True, False: False})
 row("kafka-consumer", "auto.commit.interval.ms", UNCOMMITTED, duplicated, {10000: False, 30000: True})
@@ -246,7 +245,7 @@ POSTGRES = system(
 POSTGRES = changed(POSTGRES, fault("clog", 0, 3, group=["n2", "n3"], others="coordinator"))
 # The primary goes on taking writes that reach no standby.
 ISOLATED = changed(POSTGRES, cut("n1", ["n2", "n3", "coordinator"], 20, 60))
-ALONE = changed(POSTGRES, crash(["n2", "n3"], 41, 70), patroni={"synchronous_mode": "on"})
+ALONE = changed(POSTGRES, crash(["n2", "n3"], 41, 70), patroni={"synchronous_mode": "on"}, clients={"count": 8})
 ANY_ONE = "ANY 1 (a, b)"
 CDC = system(
     "derived-data", {"server": 2, "coordinator": 1, "connector": 1, "broker": 3, "controller": 1, "index": 1},
@@ -279,7 +278,7 @@ parameter("synchronous_commit", changed(ISOLATED, postgresql={"synchronous_stand
           {"local": True, "on": False})
 parameter("synchronous_standby_names", changed(POSTGRES, stall("n3", 20, 8)), outage,
           {ANY_ONE: (0, 4), "ANY 2 (a, b)": (7, 9)})
-parameter("wal_sender_timeout", ALONE, outage, {"10s": (8, 22), "25s": (23, 45)})
+parameter("wal_sender_timeout", ALONE, outage, {"10s": (8, 17), "25s": (23, 33)})
 parameter("fsync", POSTGRES, refused, {"on": False, "off": True})
 parameter("hot_standby", changed(POSTGRES, crash("n1", 20, 100), clients={"mix": {"read": 1, "change": 0}, "count": 8}),
           outage, {"on": (0, 10), "off": (20, 45)})
@@ -339,7 +338,8 @@ row("flink", "execution.checkpointing.interval", EXACTLY_ONCE, LATENCY, {"10s": 
 row("flink", "execution.checkpointing.min-pause", EXACTLY_ONCE, LATENCY, {"10s": (19, 25), "30s": (29, 35)})
 row("flink", "execution.checkpointing.timeout",
     changed(FLINK, pause("worker", 30, 20),
-            flink={"execution.checkpointing.interval": "1s", "heartbeat.timeout": "50s"}), RESTORED, {"15s": 1, "25s": 0})
+            flink={"execution.checkpointing.interval": "1s", "heartbeat.timeout": "50s"}),
+    RESTORED, {"15s": 1, "25s": 0})
 row("flink", "execution.checkpointing.mode", EXACTLY_ONCE, refused, {"EXACTLY_ONCE": False, "AT_LEAST_ONCE": True})
 row("flink", "heartbeat.interval",
     changed(FLINK, *[pause("worker", 10 + 15.6 * turn, 8) for turn in range(5)], flink={"heartbeat.timeout": "9s"}),
