@@ -82,20 +82,16 @@ struct TidyTests {
   }
 
   /// Across modules nothing is specialised any more that touches what is imported in that way.
-  @Test func `no module is imported for the package alone`() {
-    // No module specialises their code.
-    let exempt: Set<String> = Self.supervision.union([
-      "OrreryConcurrency", "OrreryTesting", "OrreryDrivers", "OrreryServers", "OrreryImport",
-      "OrreryRunners", "Reporting",
-      "OrreryServerStories", "OrreryWorkers",
-    ])
-    for file in Repository.sources where !exempt.contains(file.module) {
+  @Test func `no module that others specialise imports for the package alone`() throws {
+    let inner = try #require(
+      Repository.file("Package.swift")?.text.firstMatch(of: /let inner: Set<String> = \[[^\]]*\]/)
+    ).0
+    #expect(inner.contains("\"Simulation\""))
+    for file in Repository.sources where file.isOfFamily || inner.contains("\"\(file.module)\"") {
       let imports = file.code.lines.filter { $0.hasPrefix("package import ") }.map(String.init)
-      // The first has nothing public, and no generic code touches it. Other files of Exploration import the second
-      // publicly, which counts for that whole module.
+      // No generic code touches these: the first has nothing public, and with the second a family lists its benchmarks.
       let harmless =
-        ["package import OrreryCapture"]
-        + (file.module == "Exploration" ? ["package import ProtocolKit"] : [])
+        ["package import OrreryCapture"] + (file.isOfFamily ? ["package import SystemKit"] : [])
       expectNone(imports.filter { !harmless.contains($0) }, file)
     }
   }

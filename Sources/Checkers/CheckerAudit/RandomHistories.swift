@@ -1,14 +1,14 @@
 import Determinism
-public import Histories
+package import Histories
 
 /// Random histories of a real object, some of them spoilt.
 ///
 /// Clients overlap, crash before or after their operation takes effect, and fail. Histories drawn
 /// without a real object behind them would almost all be invalid and test little. A client is a
 /// process until an outcome is unknown; then a new process takes its place.
-public struct RandomHistories: Sendable {
+package struct RandomHistories: Sendable {
   /// A function with one choice of arguments, and every result that a client could imagine.
-  public struct Call: Sendable {
+  package struct Call: Sendable {
     let function: String
     let key: Value
     let input: Value
@@ -16,7 +16,7 @@ public struct RandomHistories: Sendable {
     let untold: [Value]
 
     /// Creates a call; `untold` are results that the object may give only to clients that crash.
-    public init(
+    package init(
       function: String, key: Value = .none, input: Value = .none, outputs: [Value] = [.none],
       untold: [Value] = []
     ) {
@@ -39,7 +39,7 @@ public struct RandomHistories: Sendable {
   ///
   /// Of a hundred operations about `crashPercent` end without a result; of a hundred results,
   /// `spoiltPercent` are not what the object returned.
-  public init(
+  package init(
     specification: some SequentialSpecification, calls: [Call], clients: Int = 3,
     operations: Int = 6,
     crashPercent: Int = 25, spoiltPercent: Int = 30
@@ -99,7 +99,7 @@ public struct RandomHistories: Sendable {
   }
 
   /// The history of a seed.
-  public func make(seed: UInt64) throws -> History {
+  package func make(seed: UInt64) throws -> History {
     var random = SplitMix(seed: seed)
     var run = try honestRun(&random)
     spoil(&run, &random)

@@ -1,9 +1,9 @@
 import Determinism
 import Simulation
-public import SystemKit
+package import SystemKit
 
 /// The event loop by itself: what every system pays.
-public enum EventLoopBenchmarks {
+package enum EventLoopBenchmarks {
   /// How many events a sample of the bare loop has.
   private static let referenceEvents = 8_000_000
 
@@ -16,7 +16,7 @@ public enum EventLoopBenchmarks {
   }
 
   /// The simulator with the smallest machine.
-  public static let echo = Benchmark(
+  package static let echo = Benchmark(
     "event-loop", summary: "the simulator with 5 echo nodes, 20 messages in flight, 1 % loss",
     bar: .ofReference(0.31)
   ) {
@@ -26,7 +26,7 @@ public enum EventLoopBenchmarks {
   /// Runs the smallest machine on some nodes, each in play with its successors.
   ///
   /// Returns how many events there were.
-  public static func run(nodes: Int, partners: Int, events: UInt64) -> UInt64 {
+  package static func run(nodes: Int, partners: Int, events: UInt64) -> UInt64 {
     let delay = DelayDistribution.uniform(shortest: Nanoseconds(500), longest: Nanoseconds(1_499))
     var configuration = WorldConfiguration(
       cluster: ClusterShape(serverCount: nodes, clientCount: 0),

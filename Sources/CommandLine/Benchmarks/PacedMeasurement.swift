@@ -4,16 +4,16 @@ import OrreryPlatform
 ///
 /// A slow machine, or a busy one, slows both: bars are ratios, never seconds. What counts is
 /// processor time, so that waiting for a core costs nothing.
-public struct PacedMeasurement {
+package struct PacedMeasurement {
   private static let samples = 5
 
   /// The processor time of the best sample, in seconds: noise only ever slows down.
-  public let seconds: Double
+  package let seconds: Double
   /// How many events of the bare loop a second had meanwhile, at best.
-  public let pace: Double
+  package let pace: Double
 
   /// Runs a task several times, each time behind a sample of the bare loop.
-  public init(_ task: () throws -> Void) rethrows {
+  package init(_ task: () throws -> Void) rethrows {
     (seconds, pace) = try Self.best { try Self.time(task) }
   }
 
@@ -37,7 +37,7 @@ public struct PacedMeasurement {
   }
 
   /// The work, in millions of events of the bare loop.
-  public var millionsOfReferenceEvents: Double { seconds * pace / 1_000_000 }
+  package var millionsOfReferenceEvents: Double { seconds * pace / 1_000_000 }
 
   private static func time(_ task: () throws -> Void) rethrows -> Double {
     let began = clock()

@@ -5,16 +5,16 @@ import OrreryPlatform
 import PropertyCheckers
 
 /// A verdict that is known, to measure checkers by.
-public struct VerdictBenchmark: Sendable {
+package struct VerdictBenchmark: Sendable {
   /// Judges once more; false if the verdict is not the known one.
-  public typealias Task = () throws -> Bool
+  package typealias Task = () throws -> Bool
 
   /// What is judged, and how.
-  public let name: String
+  package let name: String
   /// The time that must not be reached, in millions of events of the bare loop.
-  public let bar: Double
+  package let bar: Double
   /// Makes what is judged, which does not count.
-  public let prepare: @Sendable () throws -> Task
+  package let prepare: @Sendable () throws -> Task
 
   private init(_ name: String, bar: Double, prepare: @escaping @Sendable () throws -> Task) {
     self.name = name
@@ -26,7 +26,7 @@ public struct VerdictBenchmark: Sendable {
 /// Histories made for the purpose, all of them valid.
 extension VerdictBenchmark {
   /// Registers by the generic search, long histories by monitors, and files of transactions.
-  public static var generated: [VerdictBenchmark] {
+  package static var generated: [VerdictBenchmark] {
     [
       search(100_000, concurrency: 5, bar: 3.5), search(10_000, concurrency: 10, bar: 1),
       search(1_000, concurrency: 20, bar: 1),
@@ -91,7 +91,7 @@ extension VerdictBenchmark {
 /// Files of Porcupine, from the first byte to the verdict.
 extension VerdictBenchmark {
   /// Those in a folder of Porcupine's test data.
-  public static func recorded(in folder: String) throws -> [VerdictBenchmark] {
+  package static func recorded(in folder: String) throws -> [VerdictBenchmark] {
     [
       try etcdLogs(in: "\(folder)/jepsen"),
       file("\(folder)/kv/c50-ok.txt", bar: 0.8) {
@@ -104,7 +104,7 @@ extension VerdictBenchmark {
   }
 
   /// The logs of etcd in a folder, one after the other.
-  public static func etcdLogs(in folder: String) throws -> VerdictBenchmark {
+  package static func etcdLogs(in folder: String) throws -> VerdictBenchmark {
     let names = try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
     let logs = names.filter { $0.hasSuffix(".log") }.map { "\(folder)/\($0)" }
     return VerdictBenchmark("files, \(logs.count) etcd logs", bar: 0.6) {

@@ -1,5 +1,5 @@
 import Maelstrom
-public import SystemKit
+package import SystemKit
 
 #if WITH_AtomicCommit
   import AtomicCommit
@@ -84,12 +84,12 @@ public import SystemKit
 #endif
 
 /// Everything that comes with orrery.
-public enum OrreryCatalog {
+package enum OrreryCatalog {
   /// Every family, in the order in which lists should show them.
   ///
   /// The manifest defines `WITH_<Family>` for those that it builds. The others keep their names here,
   /// so that a scenario of theirs is told what is missing.
-  public static let families: [SystemFamily] = [
+  package static let families: [SystemFamily] = [
     SystemFamily("Consensus", protocols: ["raft"]) { family in
       #if WITH_Consensus
         family.provide([.raft], benchmarks: RaftBenchmarks.all)
@@ -231,8 +231,8 @@ public enum OrreryCatalog {
   ]
 
   /// Every system of this build; reading it loads all families.
-  public static let systems: [System] = families.flatMap(\.systems)
+  package static let systems: [System] = families.flatMap(\.systems)
 
   /// What speed is measured by.
-  public static let benchmarks: [Benchmark] = families.flatMap(\.benchmarks)
+  package static let benchmarks: [Benchmark] = families.flatMap(\.benchmarks)
 }

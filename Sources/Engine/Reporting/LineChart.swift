@@ -1,15 +1,15 @@
 /// A small picture of measured points, as SVG that any browser shows.
-public struct LineChart {
+package struct LineChart {
   /// Points that belong together, joined by a line.
-  public struct Series {
+  package struct Series {
     /// What was measured at one place.
-    public struct Point {
+    package struct Point {
       let label: String
       let height: Double
       let spread: ClosedRange<Double>?
 
       /// Creates a point with a label below it, a height, and where the height may truly lie.
-      public init(label: String, height: Double, spread: ClosedRange<Double>? = nil) {
+      package init(label: String, height: Double, spread: ClosedRange<Double>? = nil) {
         self.label = label
         self.height = height
         self.spread = spread
@@ -17,12 +17,12 @@ public struct LineChart {
     }
 
     /// What the points show.
-    public let name: String
+    package let name: String
     /// The points, from left to right.
-    public let points: [Point]
+    package let points: [Point]
 
     /// Creates a series.
-    public init(name: String, points: [Point]) {
+    package init(name: String, points: [Point]) {
       self.name = name
       self.points = points
     }
@@ -40,14 +40,14 @@ public struct LineChart {
   private let series: [Series]
 
   /// Creates a chart whose vertical axis begins at zero.
-  public init(title: String, unit: String, series: [Series]) {
+  package init(title: String, unit: String, series: [Series]) {
     self.title = title
     self.unit = unit
     self.series = series
   }
 
   /// The picture.
-  public var svg: String {
+  package var svg: String {
     let top = series.flatMap(\.points).map(\.height).max() ?? 1
     let lines = series.enumerated().map { number, series in
       draw(series, color: Self.colors[number % Self.colors.count], top: top, number: number)

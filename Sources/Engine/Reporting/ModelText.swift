@@ -1,10 +1,10 @@
 import Determinism
 import Exploration
-public import OrreryExhaustion
+package import OrreryExhaustion
 import Terminal
 
 /// The verdict of an exhaustive search for people: what was searched, within which bounds, and what it shows.
-public struct ModelText {
+package struct ModelText {
   /// What no search covers, whatever its bounds.
   package static let unmodelled: [String] = [
     "time", "files", "failing disks", "damaged messages", "paths that never come to rest",
@@ -14,12 +14,12 @@ public struct ModelText {
   private let width: Int
 
   /// Prepares the layout of a verdict.
-  public init(_ verdict: ModelVerdict, width: Int) {
+  package init(_ verdict: ModelVerdict, width: Int) {
     (self.verdict, self.width) = (verdict, width)
   }
 
   /// The lines from the model's name to the conclusion.
-  public var lines: [StyledLine] {
+  package var lines: [StyledLine] {
     let model: ClusterModel = verdict.model
     let size: [String?] = [
       TextLayout.counted(model.servers, noun: "server"),

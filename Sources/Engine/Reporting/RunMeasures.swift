@@ -1,42 +1,42 @@
-public import Determinism
-public import Exploration
+package import Determinism
+package import Exploration
 import Histories
 import ProtocolKit
 import Simulation
 
 /// What runs of a scenario cost its users and its servers, added up over all seeds.
-public struct RunMeasures: Sendable {
+package struct RunMeasures: Sendable {
   /// Two marks of a system between which time passes, such as a vote and the end of its transaction.
-  public struct Stretch: Hashable, Sendable {
+  package struct Stretch: Hashable, Sendable {
     /// The mark at which it begins.
-    public let begin: String
+    package let begin: String
     /// The mark at the same node at which it ends.
-    public let end: String
+    package let end: String
 
     /// Names both marks.
-    public init(from begin: String, to end: String) {
+    package init(from begin: String, to end: String) {
       self.begin = begin
       self.end = end
     }
   }
 
   /// Times of one kind, from which the usual and the worst can be told.
-  public struct Times: Sendable {
+  package struct Times: Sendable {
     private var all: [Nanoseconds] = []
 
     /// How many there are.
-    public var count: Int { all.count }
+    package var count: Int { all.count }
 
     /// The mean; nil without any.
-    public var mean: Nanoseconds? {
+    package var mean: Nanoseconds? {
       all.isEmpty ? nil : Nanoseconds(all.reduce(0) { $0 + $1.count } / Int64(all.count))
     }
 
     /// The longest; nil without any.
-    public var longest: Nanoseconds? { all.max() }
+    package var longest: Nanoseconds? { all.max() }
 
     /// The time that so many of a hundred do not exceed; nil without any.
-    public func most(_ percent: Int) -> Nanoseconds? {
+    package func most(_ percent: Int) -> Nanoseconds? {
       all.isEmpty ? nil : all.sorted()[(all.count - 1) * percent / 100]
     }
 
@@ -44,38 +44,38 @@ public struct RunMeasures: Sendable {
   }
 
   /// Operations that happened.
-  public private(set) var ok = 0
+  package private(set) var ok = 0
   /// Operations that certainly did not happen.
-  public private(set) var fail = 0
+  package private(set) var fail = 0
   /// Operations with an unknown fate.
-  public private(set) var info = 0
+  package private(set) var info = 0
   /// The most operations of one client that failed in a row: how long somebody starved.
-  public private(set) var failuresInARow = 0
+  package private(set) var failuresInARow = 0
   /// The messages that arrived.
-  public private(set) var messages = 0
+  package private(set) var messages = 0
   /// The journals that were synced.
-  public private(set) var syncs = 0
+  package private(set) var syncs = 0
   /// How long operations took that succeeded.
-  public private(set) var latency = Times()
+  package private(set) var latency = Times()
   /// The longest outage of each run: operations were open, and none succeeded.
-  public private(set) var outages: Times = Times()
+  package private(set) var outages: Times = Times()
   /// How long the stretch took that is measured.
-  public private(set) var stretches = Times()
+  package private(set) var stretches = Times()
   /// The stretches that began and never ended: any of them may have been taken for a later one.
-  public private(set) var unended = 0
+  package private(set) var unended = 0
   /// The properties that were violated, each with the number of runs.
-  public private(set) var broken: [(property: String, runs: Int)] = []
+  package private(set) var broken: [(property: String, runs: Int)] = []
   /// What the rules measured, pooled over the runs.
-  public var metrics: [MetricSummary] { pooled.map(MetricSummary.init) }
+  package var metrics: [MetricSummary] { pooled.map(MetricSummary.init) }
 
   private var pooled: [Metric] = []
   private let stretch: Stretch?
 
   /// Begins to measure; a stretch only where one is asked for.
-  public init(of stretch: Stretch? = nil) { self.stretch = stretch }
+  package init(of stretch: Stretch? = nil) { self.stretch = stretch }
 
   /// Adds a run whose events were recorded.
-  public mutating func add(_ record: RunRecord) {
+  package mutating func add(_ record: RunRecord) {
     let counts = record.outcome.operations
     ok += counts.ok
     fail += counts.fail

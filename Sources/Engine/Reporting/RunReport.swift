@@ -2,114 +2,114 @@ import OrreryPlatform
 import ProtocolKit
 import Simulation
 import Determinism
-public import Exploration
+package import Exploration
 import Terminal
 
 /// One run as machines read it; scripts rely on these names.
 ///
 /// 64-bit values are strings, because JSON numbers above 2⁵³ are not portable.
-public struct RunReport: Encodable, Hashable, Sendable {
+package struct RunReport: Encodable, Hashable, Sendable {
   /// One property.
-  public struct Property: Encodable, Hashable, Sendable {
+  package struct Property: Encodable, Hashable, Sendable {
     /// `always`, `eventually` or `sometimes`.
-    public var kind: Outcome.PropertyResult.Kind
+    package var kind: Outcome.PropertyResult.Kind
     /// The property's name.
-    public var name: String
+    package var name: String
     /// `holds`, `violated` or `unknown`.
-    public var status: Outcome.PropertyResult.Status
+    package var status: Outcome.PropertyResult.Status
     /// Evidence or cause.
-    public var detail: String
+    package var detail: String
     /// How often it had something to decide, where that is counted.
-    public var checked: Int?
+    package var checked: Int?
     /// `held`, `violated`, `not-exercised`, `not-promised` or `unknown`.
-    public var standing: Standing
+    package var standing: Standing
     /// The setting that waives it, if it is not promised.
-    public var waiver: String?
+    package var waiver: String?
   }
 
   /// How many operations ended how.
-  public struct Operations: Encodable, Hashable, Sendable {
+  package struct Operations: Encodable, Hashable, Sendable {
     /// Operations that happened.
-    public var ok: Int
+    package var ok: Int
     /// Operations that certainly did not happen.
-    public var fail: Int
+    package var fail: Int
     /// Operations with an unknown fate.
-    public var info: Int
+    package var info: Int
     /// The most that were open at once.
-    public var most_open: Int
+    package var most_open: Int
   }
 
   /// The violation.
-  public struct FindingReport: Encodable, Hashable, Sendable {
+  package struct FindingReport: Encodable, Hashable, Sendable {
     /// Groups findings with the same likely cause.
-    public var signature: String
+    package var signature: String
     /// The violated property.
-    public var property: String
+    package var property: String
     /// How it was violated, in general.
-    public var kind: String
+    package var kind: String
     /// How it was violated here.
-    public var detail: String
+    package var detail: String
     /// `inside` what the system promises to survive, or `outside`.
-    public var contract: String
+    package var contract: String
     /// The fault that went beyond it, or null.
-    public var breach: String?
+    package var breach: String?
     /// Why the seed does not repeat this run of an external program; absent if it does.
-    public var replay_obstacle: ReplayObstacle?
+    package var replay_obstacle: ReplayObstacle?
     /// The node, test or value that the violation concerns; absent for a built-in system.
     var subject: SubjectReport?
   }
 
   /// The version of this schema.
-  public var schema = "orrery/1"
+  package var schema = "orrery/1"
   /// The scenario's name.
-  public var scenario: String
+  package var scenario: String
   /// The seed, as `0x` and hexadecimal digits.
-  public var seed: String
+  package var seed: String
   /// The fingerprint of all events, sixteen hexadecimal digits.
-  public var digest: String
+  package var digest: String
   /// `valid`, `invalid` or `unknown`.
-  public var verdict: Outcome.Verdict
+  package var verdict: Outcome.Verdict
   /// The answer for each property.
-  public var properties: [Property]
+  package var properties: [Property]
   /// What clients did.
-  public var operations: Operations
+  package var operations: Operations
   /// How often each kind of fault hit something.
-  public var faults: [String: Int]
+  package var faults: [String: Int]
   /// How often each kind of fault hit the nodes of each role.
-  public var faults_by_role: [String: [String: Int]]
+  package var faults_by_role: [String: [String: Int]]
   /// How often each marked place was reached.
-  public var marks: [String: Int]
+  package var marks: [String: Int]
   /// The number of events.
-  public var events: UInt64
+  package var events: UInt64
   /// How long the world existed, in nanoseconds.
-  public var virtual_ns: Int64
+  package var virtual_ns: Int64
   /// How long it was to exist, in nanoseconds, if it was stopped early; else null.
-  public var stopped_early_of_ns: Int64?
+  package var stopped_early_of_ns: Int64?
   /// What the seed drew of the values that its scenario varies, as settings write them.
-  public var varied: [String]
+  package var varied: [String]
   /// Losses of acknowledged data that the settings allow.
-  public var losses: [String]
+  package var losses: [String]
   /// Duplicates that the settings allow; absent if there are none.
-  public var duplicates: [String]?
+  package var duplicates: [String]?
   /// Reorderings that the settings allow; absent if there are none.
-  public var reorderings: [String]?
+  package var reorderings: [String]?
   /// The longest time without service, in nanoseconds; absent if no client asked.
-  public var longest_outage_ns: Int64?
+  package var longest_outage_ns: Int64?
   /// What the rules measured; absent if nothing.
-  public var metrics: [MetricSummary]?
+  package var metrics: [MetricSummary]?
   /// The violation, or null.
-  public var finding: FindingReport?
+  package var finding: FindingReport?
   /// Other violations of the same property, such as further tests that failed; absent if there are none.
-  public var further_findings: [FindingReport]?
+  package var further_findings: [FindingReport]?
   /// What went wrong for the drivers of real servers; absent if nothing.
   private var clients: ClientTroubles?
   /// The retry storms and leaks that are no findings; absent if there are none.
   private var warnings: [RunWarning]?
   /// How the violation came about, or null; only some commands tell it.
-  public var story: Story?
+  package var story: Story?
 
   /// Describes an outcome and, if it is told, how its violation came about.
-  public init(_ outcome: Outcome, story: Story? = nil) {
+  package init(_ outcome: Outcome, story: Story? = nil) {
     self.story = story
     scenario = outcome.scenario
     seed = Self.seedText(outcome.seed)
@@ -144,7 +144,7 @@ public struct RunReport: Encodable, Hashable, Sendable {
   }
 
   /// A seed as people and reports write it.
-  public static func seedText(_ seed: UInt64) -> String {
+  package static func seedText(_ seed: UInt64) -> String {
     "0x\(String(seed, radix: 16))"
   }
 
@@ -155,7 +155,7 @@ public struct RunReport: Encodable, Hashable, Sendable {
   }
 
   /// Writes every key, a missing finding or story as null.
-  public func encode(to encoder: any Encoder) throws {
+  package func encode(to encoder: any Encoder) throws {
     var container = encoder.container(keyedBy: CodingKeys.self)
     try container.encode(schema, forKey: .schema)
     try container.encode(scenario, forKey: .scenario)
@@ -209,9 +209,9 @@ package struct RunSummary {
 }
 
 /// Writes reports the same way every time: one line, keys in alphabetical order.
-public enum StableJSON {
+package enum StableJSON {
   /// The value as one line of JSON, without a line break.
-  public static func line(_ value: some Encodable) -> String {
+  package static func line(_ value: some Encodable) -> String {
     let text = rawLine(value)
     // The other controls can stand only in strings, which keep their meaning when those are escaped.
     return text.utf8.allSatisfy { $0 < 0x7F } ? text : PrintableText(text).description
@@ -228,7 +228,7 @@ public enum StableJSON {
   }
 
   /// Reads a value back from a line.
-  public static func read<Value: Decodable>(_ line: String, as type: Value.Type) -> Value? {
+  package static func read<Value: Decodable>(_ line: String, as type: Value.Type) -> Value? {
     try? JSONDecoder().decode(type, from: Data(line.utf8))
   }
 }

@@ -1,11 +1,11 @@
-public import ProtocolKit
-public import Simulation
+package import ProtocolKit
+package import Simulation
 import Terminal
 
 /// The operator's views of some nodes as text: facts side by side, and the replicas of each log aligned by index.
 ///
 /// A star marks what differs from an earlier world.
-public struct StateText {
+package struct StateText {
   private struct Node {
     let id: NodeID
     let view: StateView?
@@ -23,7 +23,7 @@ public struct StateText {
   private let width: Int
 
   /// Looks at nodes that have a view or are down.
-  public init(of nodes: [NodeID], in world: Simulator, after past: Simulator, width: Int) {
+  package init(of nodes: [NodeID], in world: Simulator, after past: Simulator, width: Int) {
     self.nodes = nodes.map {
       Node(id: $0, view: world.stateView(of: $0), before: past.stateView(of: $0))
     }
@@ -31,7 +31,7 @@ public struct StateText {
   }
 
   /// The logs, then the stored rows, then the facts of each role.
-  public var lines: [String] {
+  package var lines: [String] {
     let roles = cluster.roles.map { role in nodes.filter { role.nodes.contains($0.id) } }
     let facts = roles.map { table(of: $0) { [("role", $0.role)] + $0.facts } }
     let rows = table(of: nodes.filter { $0.view?.rows.isEmpty == false }, values: \.rows)

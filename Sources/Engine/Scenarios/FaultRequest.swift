@@ -1,25 +1,25 @@
 import Determinism
-public import Simulation
-public import Text
+package import Simulation
+package import Text
 
 /// A fault that a test program asks for during its run.
-public struct FaultRequest: Sendable {
+package struct FaultRequest: Sendable {
   /// The mark that each request reaches, so that an outcome tells how many there were.
   package static let mark: String = "fault-requested"
   /// The most steps of a flapping partition.
   private static let mostSteps: Int64 = 10_000
 
   /// What it asks for.
-  public let kind: FaultKind
+  package let kind: FaultKind
   /// Their times count from the request.
-  public let entries: [FaultPlan.Entry]
+  package let entries: [FaultPlan.Entry]
   /// Whether it says how long it lasts.
-  public let hasLength: Bool
+  package let hasLength: Bool
   /// The value that names its kind, for errors.
-  public let action: StrictValue
+  package let action: StrictValue
 
   /// Reads an entry of a script without `at`; one without `for` lasts as long as any may.
-  public init(_ source: SourceText, in scenario: Scenario) throws(ScenarioError) {
+  package init(_ source: SourceText, in scenario: Scenario) throws(ScenarioError) {
     let written: JSON5Value = try JSON5Parser.parse(source)
     var section: StrictObject = try StrictValue(written, label: "a fault", in: source).peek()
     if let time = section.optional("at") {

@@ -1,27 +1,27 @@
-public import Determinism
-public import ProtocolKit
+package import Determinism
+package import ProtocolKit
 import Simulation
-public import Text
+package import Text
 
 /// A script action that is no fault: an operator changes the members of the cluster, or its leader.
 ///
 /// The system carries it out, so it is no part of the fault plan. One that does sets `Setup.reconfigures`.
-public struct Reconfiguration: Sendable {
+package struct Reconfiguration: Sendable {
   /// Its name in `do`.
   package static let action: String = "reconfigure"
 
   /// The earliest time, from the start of the run.
-  public let time: Nanoseconds
+  package let time: Nanoseconds
   /// The servers that join.
-  public let add: [NodeID]
+  package let add: [NodeID]
   /// The servers that become full members.
-  public let promote: [NodeID]
+  package let promote: [NodeID]
   /// The servers that leave.
-  public let remove: [NodeID]
+  package let remove: [NodeID]
   /// The server that is to lead, if any.
-  public let transfer: NodeID?
+  package let transfer: NodeID?
   /// The entry of the script, for errors.
-  public let value: StrictValue
+  package let value: StrictValue
 
   /// Whether an entry of a script is a reconfiguration.
   static func describes(_ entry: JSON5Value) -> Bool {

@@ -39,7 +39,7 @@ public struct Scenario: Sendable {
   /// The faults that happen in every run.
   public let script: FaultPlan
   /// The membership changes of the script, in order of time.
-  public let reconfigurations: [Reconfiguration]
+  package let reconfigurations: [Reconfiguration]
   /// What is done by hand in every run.
   public let interventions: [Intervention]
   /// What must hold.
@@ -49,9 +49,9 @@ public struct Scenario: Sendable {
   /// Whether a setting changes the scenario, so that the expectation of its file need not hold.
   package internal(set) var isExpectationVoid: Bool = false
   /// Every name of a place that runs can reach, for the system to check.
-  public let markReferences: [StrictValue]
+  package let markReferences: [StrictValue]
   /// Every name of a property that a campaign is expected to find violated, likewise.
-  public let expectedProperties: [StrictValue]
+  package let expectedProperties: [StrictValue]
   /// The quantities that can be turned up until something breaks.
   public let axes: [ScenarioAxis]
   /// The values that differ from seed to seed.
@@ -85,11 +85,11 @@ public struct Scenario: Sendable {
   /// The system under test.
   public struct System: Sendable {
     /// The value that names the protocol.
-    public let protocolValue: StrictValue
+    package let protocolValue: StrictValue
     /// Who the servers are, in the order of the file.
     public let roles: [Role]
     /// The value that lists the roles.
-    public let rolesValue: StrictValue
+    package let rolesValue: StrictValue
     /// The protocol's own options, if any are given.
     public internal(set) var options: StrictValue?
     /// The options that nodes, groups or roles have of their own, if any are given.
@@ -121,7 +121,7 @@ public struct Scenario: Sendable {
     /// What lies under the journals.
     public let disk: DiskModel
     /// What a power loss leaves of an unsynced append to a file.
-    public let lostAppends: LostAppends
+    package let lostAppends: LostAppends
     /// How many messages wait for a paused process.
     public let inboxBound: Int
     /// How far wall clocks may be off at the start.
@@ -131,7 +131,7 @@ public struct Scenario: Sendable {
     /// How likely a clock runs as fast or as slow as it may, in place of something between.
     public let driftExtremes: Ratio
     /// How wall clocks are kept close to true time, if they are.
-    public let clockSync: ClockSync?
+    package let clockSync: ClockSync?
     /// How long faults may happen.
     public let chaos: Nanoseconds
     /// Whether that is only a bound, since the test program ends the phase.

@@ -174,7 +174,7 @@ extension Scenario.System {
 
 extension StrictObject {
   /// Reads every option that is given into a configuration, and then asks whether all fit together.
-  public mutating func read<Configuration: ValidatedConfiguration>(
+  package mutating func read<Configuration: ValidatedConfiguration>(
     _ options: [ConfigurationOption<Configuration>], into configuration: inout Configuration
   ) throws(ScenarioError) {
     var given: [(name: String, value: StrictValue)] = []

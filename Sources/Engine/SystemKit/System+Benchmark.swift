@@ -1,4 +1,4 @@
-public import Exploration
+package import Exploration
 import Scenarios
 import Simulation
 import Text
@@ -6,7 +6,7 @@ import Text
 extension System {
   /// The worlds of a scenario that a benchmark keeps in its own code, so that it needs no file and never
   /// changes silently; a mistake in it traps.
-  public func benchmarkWorlds(_ text: String) -> SimulationExperiment {
+  package func benchmarkWorlds(_ text: String) -> SimulationExperiment {
     do throws(ScenarioError) {
       let scenario = try Scenario(SourceText(text, file: "benchmark"))
       return try simulate(scenario, defects: [])
@@ -53,7 +53,7 @@ extension System {
 
 extension SimulationExperiment {
   /// Runs and judges the first seeds, and returns how many events they had.
-  public func events(inSeeds count: UInt64) -> UInt64 {
+  package func events(inSeeds count: UInt64) -> UInt64 {
     (1...count).reduce(0) { $0 + run(seed: $1, recording: .none).outcome.events }
   }
 }

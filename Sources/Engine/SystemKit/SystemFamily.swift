@@ -19,7 +19,7 @@ public struct SystemFamily: Sendable {
   }
 
   /// Supplies a system for each name in `protocols`; neither argument is evaluated before it is needed.
-  public mutating func provide(
+  package mutating func provide(
     _ systems: @autoclosure @escaping @Sendable () -> [System],
     benchmarks: @autoclosure @escaping @Sendable () -> [Benchmark] = []
   ) {
@@ -34,5 +34,5 @@ public struct SystemFamily: Sendable {
   public var systems: [System] { loadSystems?() ?? [] }
 
   /// Loads the benchmarks; an omitted family has none.
-  public var benchmarks: [Benchmark] { loadBenchmarks?() ?? [] }
+  package var benchmarks: [Benchmark] { loadBenchmarks?() ?? [] }
 }

@@ -1,7 +1,7 @@
 /// A line that somebody is typing, with the lines typed before it.
-public struct InputLine: Sendable {
+package struct InputLine: Sendable {
   /// What came of a key.
-  public enum Result: Equatable, Sendable {
+  package enum Result: Equatable, Sendable {
     /// The line may have changed.
     case goesOn
     /// The line is complete.
@@ -12,19 +12,19 @@ public struct InputLine: Sendable {
 
   private var characters: [Character] = []
   /// The place before which the next character goes.
-  public private(set) var cursor = 0
+  package private(set) var cursor = 0
   private var earlier: [String] = []
   /// The place among the earlier lines that is shown; behind the last one is the new line.
   private var shown = 0
 
   /// Creates an empty line.
-  public init() {}
+  package init() {}
 
   /// The line so far.
-  public var text: String { String(characters) }
+  package var text: String { String(characters) }
 
   /// Changes the line as a key asks for; the tabulator completes it to what all candidates share.
-  public mutating func press(_ key: Key, completing candidates: (String) -> [String]) -> Result {
+  package mutating func press(_ key: Key, completing candidates: (String) -> [String]) -> Result {
     switch key {
     case .enter: return finish()
     case .escape, .control("c"): return clear(.cancelled)

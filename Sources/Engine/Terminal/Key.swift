@@ -1,5 +1,5 @@
 /// What somebody pressed.
-public enum Key: Hashable, Sendable {
+package enum Key: Hashable, Sendable {
   /// A character that can be written.
   case character(Character)
   /// A letter together with Ctrl.
@@ -23,7 +23,7 @@ extension Key {
   /// The keys that some input stands for.
   ///
   /// An `ESC` with nothing behind it is the key itself: terminals send a sequence in one piece.
-  public static func keys(in input: String) -> [Key] {
+  package static func keys(in input: String) -> [Key] {
     var (rest, keys) = (Substring(input), [Key]())
     while let character = rest.popFirst() {
       guard character == "\u{1B}", let next = rest.first else {

@@ -3,12 +3,12 @@
 /// Control characters other than line breaks and tabs are escaped. So are the marks by which runners
 /// recognise a command: `::` at the start of a line, and `##[` or `##vso[` anywhere. Escapes have the form
 /// `\u001b`, so a JSON document keeps its meaning.
-public struct LogText: CustomStringConvertible {
+package struct LogText: CustomStringConvertible {
   /// The escaped text.
-  public let description: String
+  package let description: String
 
   /// Escapes a text that starts a line; the styles of a palette stay as they are.
-  public init(_ text: String, keepingStylesOf palette: Palette = Palette(.none)) {
+  package init(_ text: String, keepingStylesOf palette: Palette = Palette(.none)) {
     guard Self.mayNeedEscapes(text) else {
       description = text
       return

@@ -1,5 +1,5 @@
 /// A meaning that colour or weight may underline; words must carry it too.
-public enum Style: CaseIterable, Sendable {
+package enum Style: CaseIterable, Sendable {
   /// All is well: blue.
   case ok
   /// Unknown, or worth a look: orange.
@@ -16,16 +16,16 @@ public enum Style: CaseIterable, Sendable {
 ///
 /// Blue, orange and pink instead of green, yellow and red, so that colour-blind readers see them
 /// apart. Styled text must be laid out before it is dressed.
-public struct Palette: Sendable {
+package struct Palette: Sendable {
   private let colors: ColorDepth
 
   /// Creates the palette for a number of colours.
-  public init(_ colors: ColorDepth) {
+  package init(_ colors: ColorDepth) {
     self.colors = colors
   }
 
   /// Text in a style.
-  public func apply(_ style: Style, to text: String) -> String {
+  package func apply(_ style: Style, to text: String) -> String {
     guard colors != .none, !text.isEmpty else { return text }
     return "\u{1B}[\(code(of: style))m\(text)\u{1B}[0m"
   }

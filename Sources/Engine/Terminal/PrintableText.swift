@@ -2,12 +2,12 @@ import OrreryBase
 
 /// Text from a file that is safe to print: control characters, which could steer a terminal, are
 /// escaped.
-public struct PrintableText: CustomStringConvertible {
+package struct PrintableText: CustomStringConvertible {
   /// The text with each of them as `\u001b` or the like.
-  public let description: String
+  package let description: String
 
   /// Makes a text safe.
-  public init(_ text: String) {
+  package init(_ text: String) {
     var result = ""
     for scalar in text.unicodeScalars {
       if scalar.isControl {

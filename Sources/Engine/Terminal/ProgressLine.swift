@@ -2,7 +2,7 @@
 ///
 /// It writes nothing itself: every method returns the text to write, which is empty off a terminal.
 /// The caller also supplies the time, so that what appears is a function of its inputs.
-public struct ProgressLine: Sendable {
+package struct ProgressLine: Sendable {
   private static let interval: UInt64 = 100
 
   private let isEnabled: Bool
@@ -11,13 +11,13 @@ public struct ProgressLine: Sendable {
   private var lastPaint: UInt64?
 
   /// Creates the status line of a stream.
-  public init(on capabilities: TerminalCapabilities) {
+  package init(on capabilities: TerminalCapabilities) {
     isEnabled = capabilities.canRepaint
     width = capabilities.width
   }
 
   /// What to write to show a status at a time in milliseconds; empty if it is too soon.
-  public mutating func update(_ status: @autoclosure () -> String, at now: UInt64) -> String {
+  package mutating func update(_ status: @autoclosure () -> String, at now: UInt64) -> String {
     guard isEnabled else { return "" }
     if let lastPaint, now < lastPaint + Self.interval { return "" }
     lastPaint = now
@@ -27,7 +27,7 @@ public struct ProgressLine: Sendable {
   }
 
   /// What to write before any other output, so that it begins on a clean line.
-  public mutating func clear() -> String {
+  package mutating func clear() -> String {
     guard isVisible else { return "" }
     isVisible = false
     lastPaint = nil

@@ -5,9 +5,9 @@ import Synchronization
 ///
 /// There is one terminal, so there is one of these. It is restored when somebody leaves, when the
 /// process is stopped or ended by a signal, and when it dies of a mistake.
-public enum RawTerminal {
+package enum RawTerminal {
   /// What happened while somebody waited for keys.
-  public enum Event: Equatable, Sendable {
+  package enum Event: Equatable, Sendable {
     /// Keys were pressed.
     case keys([Key])
     /// The window has another size, or the picture was lost: paint it anew.
@@ -30,7 +30,7 @@ public enum RawTerminal {
   }
 
   /// Hands the terminal over; false if there is none at stdin.
-  public static func enter(fullScreen: Bool) -> Bool {
+  package static func enter(fullScreen: Bool) -> Bool {
     guard isRaw.load(ordering: .relaxed) || tcgetattr(0, &original) == 0 else { return false }
     isFullScreen.store(fullScreen, ordering: .relaxed)
     install()
@@ -39,21 +39,21 @@ public enum RawTerminal {
   }
 
   /// Gives the terminal back.
-  public static func leave() {
+  package static func leave() {
     guard isRaw.exchange(false, ordering: .relaxed) else { return }
     if isFullScreen.load(ordering: .relaxed) { send("\u{1B}[0m\u{1B}[?25h\u{1B}[?1049l") }
     tcsetattr(0, TCSADRAIN, &original)
   }
 
   /// The number of columns and rows.
-  public static var size: (width: Int, height: Int) {
+  package static var size: (width: Int, height: Int) {
     var size = winsize()
     guard ioctl(1, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 else { return (80, 24) }
     return (Int(size.ws_col), Int(size.ws_row))
   }
 
   /// Waits for keys, for another size of the window, or for the end.
-  public static func wait() -> Event {
+  package static func wait() -> Event {
     var bytes = [UInt8](repeating: 0, count: 4_096)
     while true {
       if isEnding.load(ordering: .relaxed) { return .closed }

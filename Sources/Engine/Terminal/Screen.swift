@@ -1,35 +1,35 @@
 /// A picture of a whole terminal: characters in rows, each in a style.
 ///
 /// It is a value, so that only what differs from the last picture has to be written.
-public struct Screen: Equatable, Sendable {
+package struct Screen: Equatable, Sendable {
   private struct Cell: Equatable {
     var character: Character = " "
     var style: Style?
   }
 
   /// The number of columns.
-  public let width: Int
+  package let width: Int
   /// The number of rows.
-  public let height: Int
+  package let height: Int
   /// Where the cursor stands; nil to hide it.
-  public var cursor: (row: Int, column: Int)?
+  package var cursor: (row: Int, column: Int)?
   private var cells: [Cell]
 
   /// Creates an empty picture.
-  public init(width: Int, height: Int) {
+  package init(width: Int, height: Int) {
     (self.width, self.height) = (max(1, width), max(1, height))
     cells = Array(repeating: Cell(), count: self.width * self.height)
   }
 
   /// Whether two pictures show the same.
-  public static func == (left: Screen, right: Screen) -> Bool {
+  package static func == (left: Screen, right: Screen) -> Bool {
     left.width == right.width && left.height == right.height && left.cells == right.cells
       && left.cursor?.row == right.cursor?.row && left.cursor?.column == right.cursor?.column
   }
 
   /// Writes text over what is there; what does not fit is cut off, and whatever would disturb a
   /// terminal becomes a blank.
-  public mutating func put(_ text: String, row: Int, column: Int = 0, style: Style? = nil) {
+  package mutating func put(_ text: String, row: Int, column: Int = 0, style: Style? = nil) {
     guard (0..<height).contains(row) else { return }
     for (offset, character) in text.enumerated() {
       guard (0..<width).contains(column + offset) else { continue }
@@ -40,12 +40,12 @@ public struct Screen: Equatable, Sendable {
   }
 
   /// The characters of a row, without blanks at the end.
-  public func text(row: Int) -> String {
+  package func text(row: Int) -> String {
     String(cells[row * width..<(row + 1) * width].map(\.character)).trimmingBlanks
   }
 
   /// What to write so that a terminal that shows another picture shows this one; all if it is nil.
-  public func paint(over old: Screen?, in palette: Palette) -> String {
+  package func paint(over old: Screen?, in palette: Palette) -> String {
     let isKnown = old?.width == width && old?.height == height
     var output = "\u{1B}[?25l" + (isKnown ? "" : "\u{1B}[0m\u{1B}[2J")
     for row in 0..<height {

@@ -1,12 +1,12 @@
 import OrreryBase
 
 /// An argument of a printed command, quoted so that a shell passes it on unchanged.
-public struct ShellWord: CustomStringConvertible {
+package struct ShellWord: CustomStringConvertible {
   /// The argument as it is typed, on one line.
-  public let description: String
+  package let description: String
 
   /// Quotes a text unless no shell gives any of its characters a meaning.
-  public init(_ text: String) {
+  package init(_ text: String) {
     let scalars = text.unicodeScalars
     if !text.isEmpty, scalars.first != "=", scalars.allSatisfy(Self.isPlain) {
       description = text

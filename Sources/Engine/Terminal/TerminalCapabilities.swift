@@ -1,24 +1,24 @@
 import OrreryPlatform
 
 /// What an output stream can show: decided once at start, then passed to the code that prints.
-public struct TerminalCapabilities: Equatable, Sendable {
+package struct TerminalCapabilities: Equatable, Sendable {
   /// Whether a person looks at the stream, rather than a file or another program.
-  public let isTerminal: Bool
+  package let isTerminal: Bool
 
   /// Whether a line can be painted over: a dumb terminal shows escape sequences as they are.
-  public let canRepaint: Bool
+  package let canRepaint: Bool
 
   /// How many characters fit on a line.
-  public let width: Int
+  package let width: Int
 
   /// How many colours may be used.
-  public let colors: ColorDepth
+  package let colors: ColorDepth
 
   /// Whether characters outside ASCII may be used.
-  public let usesUnicode: Bool
+  package let usesUnicode: Bool
 
   /// Decides from what is known about a stream and what the user asked for.
-  public init(
+  package init(
     _ surroundings: TerminalSurroundings, color: ColorChoice = .auto, forcesASCII: Bool = false
   ) {
     isTerminal = surroundings.isTerminal
@@ -30,7 +30,7 @@ public struct TerminalCapabilities: Equatable, Sendable {
   }
 
   /// Looks at a descriptor and at the environment of the process.
-  public static func probe(
+  package static func probe(
     descriptor: Int32, color: ColorChoice = .auto, forcesASCII: Bool = false
   ) -> TerminalCapabilities {
     TerminalCapabilities(.probe(descriptor: descriptor), color: color, forcesASCII: forcesASCII)
@@ -62,7 +62,7 @@ public struct TerminalCapabilities: Equatable, Sendable {
 }
 
 /// How many colours a stream can show.
-public enum ColorDepth: Sendable {
+package enum ColorDepth: Sendable {
   /// No colour and no other emphasis.
   case none
   /// The 256 colours that every common terminal has.
@@ -72,24 +72,24 @@ public enum ColorDepth: Sendable {
 }
 
 /// The facts from which capabilities are decided, apart from the process so that tests can vary them.
-public struct TerminalSurroundings: Sendable {
+package struct TerminalSurroundings: Sendable {
   /// Whether the stream is a terminal.
-  public let isTerminal: Bool
+  package let isTerminal: Bool
 
   /// The width that the terminal reports, if it does.
-  public let columns: Int?
+  package let columns: Int?
 
   private let variables: [String: String]
 
   /// Creates surroundings from facts.
-  public init(isTerminal: Bool, columns: Int? = nil, variables: [String: String] = [:]) {
+  package init(isTerminal: Bool, columns: Int? = nil, variables: [String: String] = [:]) {
     self.isTerminal = isTerminal
     self.columns = columns
     self.variables = variables
   }
 
   /// The facts about a descriptor of this process.
-  public static func probe(descriptor: Int32) -> TerminalSurroundings {
+  package static func probe(descriptor: Int32) -> TerminalSurroundings {
     let names = [
       "COLUMNS", "NO_COLOR", "FORCE_COLOR", "TERM", "COLORTERM", "LC_ALL", "LC_CTYPE", "LANG",
     ]

@@ -1,16 +1,16 @@
 import OrreryBase
 
 /// Arranges plain text for a fixed-width screen; colour is added afterwards, as it takes no room.
-public enum TextLayout {
+package enum TextLayout {
   /// The first items of a list, and in place of the others how many there are.
-  public static func first(_ most: Int, of items: [String]) -> [String] {
+  package static func first(_ most: Int, of items: [String]) -> [String] {
     items.count > most ? items.prefix(most) + ["and \(items.count - most) more"] : items
   }
 
   /// Breaks text between words so that no line is wider than given, unless a single word is.
   ///
   /// A number in groups of digits, such as `11 482`, is one word.
-  public static func wrap(_ text: String, width: Int) -> [String] {
+  package static func wrap(_ text: String, width: Int) -> [String] {
     var words: [String] = []
     for word in text.split(separator: " ") {
       if let last = words.last, isGroup(word, behind: last), last.count + 1 + word.count <= width {
@@ -31,33 +31,33 @@ public enum TextLayout {
   }
 
   /// Fills lines with words, which may themselves contain blanks and are never broken.
-  public static func wrap(words: [String], width: Int) -> [String] {
+  package static func wrap(words: [String], width: Int) -> [String] {
     words.wrapped(to: width)
   }
 
   /// Fills lines with items behind commas, which are never broken.
-  public static func wrap(items: [String], width: Int) -> [String] {
+  package static func wrap(items: [String], width: Int) -> [String] {
     wrap(words: items.dropLast().map { $0 + "," } + items.suffix(1), width: width)
   }
 
   /// Text with blanks added on the right up to a width; longer text stays whole.
-  public static func padded(_ text: String, to width: Int) -> String {
+  package static func padded(_ text: String, to width: Int) -> String {
     text + blanks(width - text.count)
   }
 
   /// Text with blanks added on the left up to a width, as numbers in a column want it.
-  public static func paddedLeft(_ text: String, to width: Int) -> String {
+  package static func paddedLeft(_ text: String, to width: Int) -> String {
     blanks(width - text.count) + text
   }
 
   /// Text cut to a width; a cut is shown by three dots where there is room for them.
-  public static func truncated(_ text: String, to width: Int) -> String {
+  package static func truncated(_ text: String, to width: Int) -> String {
     if text.count <= width { return text }
     return width < 4 ? String(text.prefix(width)) : text.prefix(width - 3) + "..."
   }
 
   /// One line per row, with every cell but the last padded to the widest of its column.
-  public static func columns(_ rows: [[String]], gap: Int = 2) -> [String] {
+  package static func columns(_ rows: [[String]], gap: Int = 2) -> [String] {
     var widths: [Int] = []
     for row in rows {
       for (index, cell) in row.enumerated() {
@@ -74,7 +74,7 @@ public enum TextLayout {
   }
 
   /// A number with its digits in groups of three, such as `11 482`.
-  public static func grouped(_ number: some BinaryInteger) -> String {
+  package static func grouped(_ number: some BinaryInteger) -> String {
     let digits = Array(String(number.magnitude))
     var text = number < 0 ? "-" : ""
     for (index, digit) in digits.enumerated() {
@@ -85,7 +85,7 @@ public enum TextLayout {
   }
 
   /// A number with what it counts, such as `1 job` or `11 482 events`.
-  public static func counted(_ number: some BinaryInteger, noun: String) -> String {
+  package static func counted(_ number: some BinaryInteger, noun: String) -> String {
     "\(grouped(number)) \(noun)\(number == 1 ? "" : "s")"
   }
 
@@ -96,7 +96,7 @@ public enum TextLayout {
 
 extension String {
   /// The text without blanks at its end.
-  public var trimmingBlanks: String {
+  package var trimmingBlanks: String {
     String(trimmingSuffix { $0 == " " })
   }
 }

@@ -1,7 +1,7 @@
-public import Determinism
+package import Determinism
 
 /// Reads spans of time as people write them: `50ms`, `1.5ms`, `2s`, `10m`.
-public enum DurationText {
+package enum DurationText {
   /// Every unit, shortest first, with its length in nanoseconds.
   private static let units: [(name: String, nanoseconds: UInt64)] = [
     ("ns", 1), ("us", 1_000), ("µs", 1_000), ("ms", 1_000_000), ("s", 1_000_000_000),
@@ -11,13 +11,13 @@ public enum DurationText {
   /// The longest span of virtual time that an input may name: 1,000 hours.
   ///
   /// Simulations add spans up and multiply them; this leaves a factor of 2,500 before 64 bits overflow.
-  public static let longestVirtual = Nanoseconds.seconds(1_000 * 3_600)
+  package static let longestVirtual = Nanoseconds.seconds(1_000 * 3_600)
 
   /// The limit for spans that no fault multiplies, such as a retention or a step of a clock: 20,000 hours.
-  public static let longestSetting = Nanoseconds.seconds(20_000 * 3_600)
+  package static let longestSetting = Nanoseconds.seconds(20_000 * 3_600)
 
   /// The span of virtual time that a text means, which is at most a limit.
-  public static func parseVirtual(
+  package static func parseVirtual(
     _ text: String, allowsNegative: Bool = false, atMost limit: Nanoseconds = longestVirtual
   ) throws(MalformedText) -> Nanoseconds {
     let span = try parse(text, allowsNegative: allowsNegative)
@@ -30,7 +30,7 @@ public enum DurationText {
   }
 
   /// The exact span that a text means; a negative one only where that makes sense.
-  public static func parse(
+  package static func parse(
     _ text: String, allowsNegative: Bool = false
   ) throws(MalformedText) -> Nanoseconds {
     let number = text.prefix { $0.isNumber || $0 == "." || $0 == "-" || $0 == "+" }
@@ -57,13 +57,13 @@ public enum DurationText {
   }
 
   /// A span in the largest unit that leaves it whole, ready to be read back: `1500ms`.
-  public static func format(_ span: Nanoseconds) -> String {
+  package static func format(_ span: Nanoseconds) -> String {
     let (count, unit) = largestWholeUnit(span)
     return "\(count)\(unit)"
   }
 
   /// A span as people read it: `1500 ms`.
-  public static func describe(_ span: Nanoseconds) -> String {
+  package static func describe(_ span: Nanoseconds) -> String {
     let (count, unit) = largestWholeUnit(span)
     return "\(count) \(unit)"
   }

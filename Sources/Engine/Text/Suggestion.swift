@@ -1,10 +1,10 @@
 /// Finds the name that somebody probably meant.
-public enum Suggestion {
+package enum Suggestion {
   /// The candidate that a name most resembles, the first of equals; nil if none is close.
   ///
   /// Close means at most two insertions, deletions, replacements or swaps of neighbours, one if
   /// either name has but two or three letters; capitals do not count.
-  public static func nearest(to name: String, among candidates: [String]) -> String? {
+  package static func nearest(to name: String, among candidates: [String]) -> String? {
     var best: (candidate: String, distance: Int)?
     for candidate in candidates where candidate != name {
       let length = min(name.count, candidate.count)
@@ -16,7 +16,7 @@ public enum Suggestion {
   }
 
   /// The question `did you mean "…"?` about the nearest candidate; nil if none is close.
-  public static func hint(for name: String, among candidates: [String]) -> String? {
+  package static func hint(for name: String, among candidates: [String]) -> String? {
     nearest(to: name, among: candidates).map { "did you mean \"\($0)\"?" }
   }
 

@@ -1,25 +1,25 @@
 import Determinism
 
 /// A mistake in a trace file, with its line and the way out.
-public struct TraceError: Error, Hashable, Sendable {
+package struct TraceError: Error, Hashable, Sendable {
   /// The name of the file as the user gave it.
-  public let file: String
+  package let file: String
   /// The line, counted from one.
-  public let line: Int
+  package let line: Int
   /// What is wrong.
-  public let message: String
+  package let message: String
   /// What would most likely put it right.
-  public let fix: String
+  package let fix: String
 
   /// The error in the form that compilers use, ending in a line break.
-  public func render() -> String {
+  package func render() -> String {
     "\(file):\(line):1: error: \(message)\n  \(fix)\n"
   }
 }
 
 extension GoldenTrace {
   /// Reads a trace file; whatever is missing, changed or of another version throws.
-  public init(_ text: String, file: String) throws(TraceError) {
+  package init(_ text: String, file: String) throws(TraceError) {
     var reader = LineReader(text, file: file)
     let version = try reader.field("orrery-trace")
     guard version == String(Self.version) else {

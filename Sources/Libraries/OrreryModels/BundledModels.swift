@@ -1,32 +1,32 @@
-public import OrreryExhaustion
+package import OrreryExhaustion
 import ProtocolKit
-public import SystemKit
+package import SystemKit
 
 /// The models that come with orrery.
 ///
 /// The three registers have the states of stateright's examples of the same names, whose tests publish their counts.
-public enum BundledModels {
+package enum BundledModels {
   /// Every model, in the order in which lists should show them.
-  public static var all: [ClusterModel] { [singleCopy, abd, paxos, twoPhaseCommit] }
+  package static var all: [ClusterModel] { [singleCopy, abd, paxos, twoPhaseCommit] }
 
   /// A register on one server: 93 states.
-  public static let singleCopy: ClusterModel = register(
+  package static let singleCopy: ClusterModel = register(
     "single-copy", summary: "A register without replication; clients write once and read once.",
     on: SingleCopy.self, servers: 1, defect: "writes-behind")
 
   /// The register of Attiya, Bar-Noy and Dolev on two servers: 544 states.
-  public static let abd: ClusterModel = register(
+  package static let abd: ClusterModel = register(
     "abd", summary: "The quorum register of Attiya, Bar-Noy and Dolev, with the same clients.",
     on: QuorumReplica.self, servers: 2, defect: "no-tie-break")
 
   /// Single-decree Paxos on three servers: 16,668 states.
-  public static let paxos: ClusterModel = register(
+  package static let paxos: ClusterModel = register(
     "paxos", summary: "Single-decree Paxos as a register, with the same clients.",
     on: PaxosServer.self,
     servers: 3, defect: "ignores-accepted")
 
   /// Two-phase commit with journals and timeouts, under a loss and a power loss.
-  public static let twoPhaseCommit: ClusterModel = ClusterModel(
+  package static let twoPhaseCommit: ClusterModel = ClusterModel(
     "two-phase-commit",
     summary: "Two-phase commit with journals, timeouts and symmetric participants.",
     of: CommitNode.self, servers: 4, bounds: ModelBounds(losses: 1, timeouts: 1, powerLosses: 1),
@@ -41,7 +41,7 @@ public enum BundledModels {
   ) { $0 }
 
   /// The transitions of a search, of which each may cost 50 events of the reference loop.
-  public static let benchmark: Benchmark = Benchmark(
+  package static let benchmark: Benchmark = Benchmark(
     "exhaust", summary: "the transitions of a search of Paxos with a loss", bar: .ofReference(0.061)
   ) {
     var model: ClusterModel = paxos

@@ -1,27 +1,27 @@
-public import Determinism
-public import Histories
-public import ProtocolKit
+package import Determinism
+package import Histories
+package import ProtocolKit
 
 /// What surrounds one machine in a script: its clocks, journal and timers, and what it asked for.
 ///
 /// The script is the network and decides when syncs end and timers fall due.
-public struct ScriptedNode<Message: WireMessage>: Sendable {
+package struct ScriptedNode<Message: WireMessage>: Sendable {
   /// Who the machine is.
-  public let id: NodeID
+  package let id: NodeID
   /// What its clocks show.
-  public var now = Nanoseconds.zero
+  package var now = Nanoseconds.zero
   /// How far its wall clock is from its monotonic one.
-  public var wallOffset = Nanoseconds.zero
+  package var wallOffset = Nanoseconds.zero
   /// The release that starts next.
-  public var version = 1
+  package var version = 1
   /// The timers that are set, and when they fall due.
-  public private(set) var timers = SortedMap<UInt64, Nanoseconds>()
+  package private(set) var timers = SortedMap<UInt64, Nanoseconds>()
   /// What clients asked and learned.
-  public internal(set) var history = History()
+  package internal(set) var history = History()
   /// What the last step asked for.
-  public private(set) var effects: Effects<Message>
+  package private(set) var effects: Effects<Message>
   /// The last journal record that would survive a loss of power.
-  public private(set) var synced = JournalPosition.start
+  package private(set) var synced = JournalPosition.start
 
   private var records: [[UInt8]] = []
   private var compacted = JournalPosition.start
@@ -30,19 +30,19 @@ public struct ScriptedNode<Message: WireMessage>: Sendable {
   private let randomness: Randomness
 
   /// Creates the surroundings of a machine that never ran; only narrated ones keep notes.
-  public init(_ id: NodeID, seed: UInt64 = 1, isNarrated: Bool = false) {
+  package init(_ id: NodeID, seed: UInt64 = 1, isNarrated: Bool = false) {
     self.id = id
     randomness = Randomness(seed: seed)
     effects = Effects(isNarrated: isNarrated)
   }
 
   /// The place behind the last journal record.
-  public var journalEnd: JournalPosition {
+  package var journalEnd: JournalPosition {
     JournalPosition(compacted.count + UInt64(records.count))
   }
 
   /// What a start finds in the journal.
-  public var recovery: Recovery {
+  package var recovery: Recovery {
     let found = records.enumerated().map { offset, bytes in
       Recovery.Record(
         position: JournalPosition(compacted.count + UInt64(offset) + 1), bytes: bytes)
@@ -51,7 +51,7 @@ public struct ScriptedNode<Message: WireMessage>: Sendable {
   }
 
   /// Lets a machine look at its clocks without asking for anything.
-  public func peek<Result>(_ look: (Effects<Message>) -> Result) -> Result {
+  package func peek<Result>(_ look: (Effects<Message>) -> Result) -> Result {
     var effects = effects
     effects.begin(circumstances)
     return look(effects)
@@ -59,7 +59,7 @@ public struct ScriptedNode<Message: WireMessage>: Sendable {
 
   /// Lets a machine handle one input, and keeps what it asked for unless it throws.
   @discardableResult
-  public mutating func perform<Result, Failure: Error>(
+  package mutating func perform<Result, Failure: Error>(
     _ input: (inout Effects<Message>) throws(Failure) -> Result
   ) throws(Failure) -> Result {
     effects.removeAll()
@@ -80,31 +80,31 @@ public struct ScriptedNode<Message: WireMessage>: Sendable {
   }
 
   /// Takes a timer off, and says whether it was set.
-  public mutating func remove(timer: UInt64) -> Bool {
+  package mutating func remove(timer: UInt64) -> Bool {
     defer { timers[timer] = nil }
     return timers[timer] != nil
   }
 
   /// Brings the journal to the disk, all of it or up to a position, and returns how far it is.
-  public mutating func sync(upTo position: JournalPosition? = nil) -> JournalPosition {
+  package mutating func sync(upTo position: JournalPosition? = nil) -> JournalPosition {
     synced = max(synced, min(position ?? journalEnd, journalEnd))
     return synced
   }
 
   /// Ends the process: timers go, and what the journal holds stays as it was written.
-  public mutating func crash() {
+  package mutating func crash() {
     timers.removeAll()
     incarnation += 1
   }
 
   /// Ends the process and forgets what was not on the disk.
-  public mutating func losePower() {
+  package mutating func losePower() {
     records.removeLast(Int(journalEnd.count - synced.count))
     crash()
   }
 
   /// Ends the process and empties the journal.
-  public mutating func wipe() {
+  package mutating func wipe() {
     (records, compacted, synced) = ([], .start, .start)
     crash()
   }

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// Batch jobs over a log, with faults and all rules.
-public enum BatchBenchmarks {
+package enum BatchBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.batch.benchmark(
       "batch-swarm", of: "a log, a scheduler and executors on 11 servers, 1 client",
       bar: 0.016, seeds: 10,

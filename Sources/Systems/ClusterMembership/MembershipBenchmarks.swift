@@ -1,10 +1,10 @@
 import Exploration
-public import SystemKit
+package import SystemKit
 
 /// The detectors with faults and all rules, and the cost of an event in a cluster ten times as large.
-public enum MembershipBenchmarks {
+package enum MembershipBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     Benchmark(
       "membership-phi", summary: "5 members with phi accrual, faults, all invariants",
       bar: .ofReference(0.077)

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// The pipeline with faults and the rules of all its parts.
-public enum DerivedDataBenchmarks {
+package enum DerivedDataBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.derivedData.benchmark(
       "derived-data-swarm", of: "a database, a log and three views on 17 servers, 4 clients",
       bar: 0.012, seeds: 10,

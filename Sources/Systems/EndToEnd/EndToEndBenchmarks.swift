@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// Transfers, which use both the database and the log, with faults and the rules of all parts.
-public enum EndToEndBenchmarks {
+package enum EndToEndBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.endToEnd.benchmark(
       "end-to-end-swarm", of: "transfers over two shards and a log on 16 nodes, 4 clients",
       bar: 0.011, seeds: 10,

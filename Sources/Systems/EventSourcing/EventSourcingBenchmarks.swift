@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// The shop with faults and the rules of all its parts.
-public enum EventSourcingBenchmarks {
+package enum EventSourcingBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.eventSourcing.benchmark(
       "event-sourcing-swarm", of: "an event store, a log and three views on 19 servers, 3 clients",
       bar: 0.012, seeds: 10,

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// The leaderless database with everything on.
-public enum LeaderlessBenchmarks {
+package enum LeaderlessBenchmarks {
   /// What speed is measured by.
-  public static let all = [
+  package static let all = [
     System.dynamo.benchmark(
       "dynamo-swarm", of: "5 leaderless servers, 4 clients", bar: 0.019,
       system: """

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// A log of ledgers with faults and all rules, which is what speed matters for.
-public enum LedgerBenchmarks {
+package enum LedgerBenchmarks {
   /// What speed is measured by.
-  public static let all = [
+  package static let all = [
     System.ledgers.benchmark(
       "ledgers-swarm", of: "5 bookies, 5 clients", bar: 0.033,
       system: """

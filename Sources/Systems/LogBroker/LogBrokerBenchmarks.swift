@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// A replicated log with faults and all rules, which is what speed matters for.
-public enum LogBrokerBenchmarks {
+package enum LogBrokerBenchmarks {
   /// What speed is measured by.
-  public static let all = [
+  package static let all = [
     System.logBroker.benchmark(
       "log-broker-swarm", of: "3 brokers, 3 controllers, 4 clients", bar: 0.02,
       system: """

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// Multi-Paxos with faults and all rules.
-public enum MultiPaxosBenchmarks {
+package enum MultiPaxosBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.multiPaxos.benchmark(
       "multi-paxos-swarm", of: "3 Multi-Paxos servers, 4 clients", bar: 0.027,
       system: "roles: { server: 3 }, options: { snapshot_interval: 50 }",

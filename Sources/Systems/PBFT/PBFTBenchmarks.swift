@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// Four replicas with faults and all rules.
-public enum PBFTBenchmarks {
+package enum PBFTBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.pbft.benchmark(
       "pbft-swarm", of: "4 replicas of which one lies, 3 clients", bar: 0.022, seeds: 10,
       system: "roles: { server: 4 }, options: { lying_replicas: 1 }",

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// The Lambda architecture with faults and all rules.
-public enum PageViewBenchmarks {
+package enum PageViewBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.pageViews.benchmark(
       "page-views-swarm", of: "a log and the three layers of Lambda on 14 servers, 1 client",
       bar: 0.011, seeds: 10,

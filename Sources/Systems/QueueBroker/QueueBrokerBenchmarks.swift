@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// A replicated queue with faults and all rules, which is what speed matters for.
-public enum QueueBrokerBenchmarks {
+package enum QueueBrokerBenchmarks {
   /// What speed is measured by.
-  public static let all = [
+  package static let all = [
     System.queueBroker.benchmark(
       "queue-broker-swarm", of: "3 brokers, 5 clients", bar: 0.021,
       system: """

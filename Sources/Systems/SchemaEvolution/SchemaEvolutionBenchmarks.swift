@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// The registry and its applications with faults and all rules.
-public enum SchemaEvolutionBenchmarks {
+package enum SchemaEvolutionBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.schemaEvolution.benchmark(
       "schema-evolution-swarm", of: "a log, a registry and applications on 14 servers, 2 clients",
       bar: 0.013, seeds: 10,

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// A sharded store with migrations, faults and all rules.
-public enum ShardingBenchmarks {
+package enum ShardingBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.sharding.benchmark(
       "sharding-swarm", of: "a placement service and 3 shard groups on 12 servers, 4 clients",
       bar: 0.022, seeds: 10,

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// Both engines with faults and all rules.
-public enum StorageBenchmarks {
+package enum StorageBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = StorageConfiguration.Kind.allCases.map { kind in
+  package static let all: [Benchmark] = StorageConfiguration.Kind.allCases.map { kind in
     System.storageEngine.benchmark(
       "\(kind.rawValue)-swarm", of: "a server on the \(kind.rawValue) engine, 4 clients",
       bar: 0.016,

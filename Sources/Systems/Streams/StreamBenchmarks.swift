@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// A windowed job with faults and all rules.
-public enum StreamBenchmarks {
+package enum StreamBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.streams.benchmark(
       "streams-swarm", of: "a log and a windowed job on 11 servers, 2 clients", bar: 0.013,
       seeds: 10,

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// Viewstamped Replication with faults and all rules.
-public enum ViewstampedBenchmarks {
+package enum ViewstampedBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.viewstamped.benchmark(
       "viewstamped-swarm", of: "3 replicas, 4 clients", bar: 0.031,
       system: "roles: { server: 3 }",

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// Zab with faults and all rules.
-public enum ZabBenchmarks {
+package enum ZabBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.zab.benchmark(
       "zab-swarm", of: "3 Zab servers, 4 clients", bar: 0.023, seeds: 20,
       system: "roles: { server: 3 }",

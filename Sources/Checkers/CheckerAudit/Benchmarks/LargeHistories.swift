@@ -1,13 +1,13 @@
-public import Histories
+package import Histories
 import OrreryBase
 
 /// Large valid histories with distinct values, to measure checkers by.
 ///
 /// So many clients are busy all the time; chance decides whose operation begins, takes effect or
 /// ends next. Equal arguments give equal histories on every machine.
-public enum LargeHistories {
+package enum LargeHistories {
   /// Writes and reads of one register, half and half; every value is written once.
-  public static func register(operations: Int, concurrency: Int, seed: UInt64) -> History {
+  package static func register(operations: Int, concurrency: Int, seed: UInt64) -> History {
     var value = Value.none
     return make(operations, concurrency: concurrency, seed: seed) { number, random in
       random.chance(50) ? ("write", .integer(number)) : ("read", .none)
@@ -19,7 +19,7 @@ public enum LargeHistories {
   }
 
   /// Enqueues and dequeues, half and half; every value is enqueued once.
-  public static func queue(operations: Int, concurrency: Int, seed: UInt64) -> History {
+  package static func queue(operations: Int, concurrency: Int, seed: UInt64) -> History {
     var values: [Value] = []
     var head = 0
     return make(operations, concurrency: concurrency, seed: seed) { number, random in
@@ -36,7 +36,7 @@ public enum LargeHistories {
   }
 
   /// Pushes and pops, half and half; every value is pushed once.
-  public static func stack(operations: Int, concurrency: Int, seed: UInt64) -> History {
+  package static func stack(operations: Int, concurrency: Int, seed: UInt64) -> History {
     var values: [Value] = []
     return make(operations, concurrency: concurrency, seed: seed) { number, random in
       random.chance(50) ? ("push", .integer(number)) : ("pop", .none)
@@ -50,7 +50,7 @@ public enum LargeHistories {
   }
 
   /// Inserts of random priorities and polls of the highest, half and half.
-  public static func priorityQueue(operations: Int, concurrency: Int, seed: UInt64) -> History {
+  package static func priorityQueue(operations: Int, concurrency: Int, seed: UInt64) -> History {
     /// What is in the queue, in ascending order.
     var priorities: [Int64] = []
     return make(operations, concurrency: concurrency, seed: seed) { number, random in

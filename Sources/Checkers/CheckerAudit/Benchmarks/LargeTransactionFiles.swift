@@ -1,11 +1,11 @@
 /// Large files of strictly serializable transactions, to measure isolation checkers by.
 ///
 /// Equal arguments give equal bytes on every machine.
-public enum LargeTransactionFiles {
+package enum LargeTransactionFiles {
   /// A list-append history in EDN, and the number of its micro-operations.
   ///
   /// Ten clients run one to four micro-operations on ten live keys, each retired after 32 appends.
-  public static func listAppend(transactions: Int, seed: UInt64) -> (
+  package static func listAppend(transactions: Int, seed: UInt64) -> (
     bytes: [UInt8], operations: Int
   ) {
     var random = SplitMix(seed: seed)
@@ -45,7 +45,7 @@ public enum LargeTransactionFiles {
   }
 
   /// Sessions in Plume's text: transactions of ten reads and writes, half and half, on 10,000 keys.
-  public static func sessions(operations: Int, sessions: Int, seed: UInt64) -> [UInt8] {
+  package static func sessions(operations: Int, sessions: Int, seed: UInt64) -> [UInt8] {
     var random = SplitMix(seed: seed)
     var bytes: [UInt8] = []
     bytes.reserveCapacity(24 * operations)

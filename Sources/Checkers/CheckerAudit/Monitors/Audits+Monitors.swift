@@ -31,7 +31,7 @@ extension Audits {
   /// The monitors beside the search, on histories of a few hundred operations.
   ///
   /// They take too long for thirty thousand histories each.
-  public static var lengthy: [Audit] {
+  package static var lengthy: [Audit] {
     [
       .lengthyMonitor("register", histories: registerHistories),
       .lengthyMonitor("queue", histories: queueHistories),

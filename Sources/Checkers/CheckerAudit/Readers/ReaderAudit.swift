@@ -1,14 +1,14 @@
-public import Histories
+package import Histories
 
 /// The readers of histories on damaged files: each must understand or refuse them, and never trap.
 ///
 /// A refusal has to name a place inside the text and a way out. What is understood has to survive
 /// being written down and read again.
-public enum ReaderAudit {
+package enum ReaderAudit {
   /// Lets the reader of a format read the damaged text of a seed.
   ///
   /// `isValid` of the result says whether the text could be read. Equal seeds give equal texts.
-  public static func run(_ seed: UInt64, format: HistoryFormat) -> Audit.Comparison {
+  package static func run(_ seed: UInt64, format: HistoryFormat) -> Audit.Comparison {
     var mutator = TextMutator(seed: seed)
     var bytes = mutator.damaged(samples(of: format))
     if format == .store { bytes = StoredTest.file(events: bytes) }
@@ -118,7 +118,7 @@ public enum ReaderAudit {
 
 extension Audits {
   /// The readers of histories, format by format.
-  public static var readers: [Audit] {
+  package static var readers: [Audit] {
     HistoryFormat.allCases.map { format in
       Audit("reader \(format.rawValue)") { ReaderAudit.run($0, format: format) }
     } + [

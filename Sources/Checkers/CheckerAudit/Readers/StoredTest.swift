@@ -1,9 +1,9 @@
 import Histories
 
 /// A `test.jepsen` with a history, as Jepsen lays it out.
-public enum StoredTest {
+package enum StoredTest {
   /// The file of a test whose history is a stream of these bytes; all checksums are right.
-  public static func file(events: [UInt8]) -> [UInt8] {
+  package static func file(events: [UInt8]) -> [UInt8] {
     file(of: blocks(events: events))
   }
 
@@ -47,7 +47,7 @@ public enum StoredTest {
   }
 
   /// A write that two processes race for, with the names that Jepsen caches.
-  public static let events: [UInt8] =
+  package static let events: [UInt8] =
     event(0, type: [0xCD] + keyword("invoke"), function: [0xCD] + keyword("write"), value: [5])
     + event(1, type: [0xCD] + keyword("ok"), function: [0x82], value: [5])
     + event(2, type: [0x80], function: [0xCD] + keyword("read"), value: [0xF7])

@@ -1,4 +1,4 @@
-public import Determinism
+package import Determinism
 import Simulation
 
 extension Ablation {
@@ -6,7 +6,7 @@ extension Ablation {
   /// are reached.
   ///
   /// `since` is when the story begins: the faults that are active then or later are tested first.
-  public init(
+  package init(
     of finding: Finding, in record: RunRecord, of experiment: Experiment, since: Instant,
     limits: Limits = Limits()
   ) {

@@ -5,9 +5,9 @@
 /// fails in the same way. Every other question is a sequential test (`Tally`) on pairs of *neighbours*:
 /// runs that share a prefix, draw fresh randomness after it, and differ only in what is removed.
 /// Order and limits are fixed, so the same finding always gives the same answer.
-public struct Ablation: Codable, Hashable, Sendable {
+package struct Ablation: Codable, Hashable, Sendable {
   /// One thing that can be left out.
-  public enum Item: Codable, Hashable, Sendable {
+  package enum Item: Codable, Hashable, Sendable {
     /// The entry at this place of the fault plan.
     case fault(Int)
     /// A condition of links or clocks.
@@ -15,7 +15,7 @@ public struct Ablation: Codable, Hashable, Sendable {
   }
 
   /// What a run shows in place of a violation.
-  public enum Effect: Codable, Hashable, Sendable {
+  package enum Effect: Codable, Hashable, Sendable {
     /// The same property is violated in the same way by the same nodes at the same objects.
     case same
     /// Another violation comes about.
@@ -25,7 +25,7 @@ public struct Ablation: Codable, Hashable, Sendable {
   }
 
   /// What a trouble does for the violation.
-  public enum Role: String, Codable, Hashable, Sendable {
+  package enum Role: String, Codable, Hashable, Sendable {
     /// The violation recurs with the fault, and shows in none of the compared runs without it.
     case needed
     /// Without it clearly fewer show the violation.
@@ -36,7 +36,7 @@ public struct Ablation: Codable, Hashable, Sendable {
     case unclear
 
     /// What follows from how often a violation shows with and without something, of so many tries each.
-    public init(with: Int, without: Int, of tries: Int) {
+    package init(with: Int, without: Int, of tries: Int) {
       let shows = with + without
       // Both counts differ by more than two standard errors of what equal odds would give.
       let isClear =
@@ -54,26 +54,26 @@ public struct Ablation: Codable, Hashable, Sendable {
   /// What came of leaving one thing out.
   ///
   /// A fault is left out of the run that lacks `together` already, a condition out of the whole run.
-  public struct Trial: Codable, Hashable, Sendable {
+  package struct Trial: Codable, Hashable, Sendable {
     /// What was left out.
-    public let item: Item
+    package let item: Item
     /// What this run shows without it.
-    public let effect: Effect
+    package let effect: Effect
     /// The number of pairs of runs, one with it and one without.
-    public let tries: Int
+    package let tries: Int
     /// In how many the violation shows with it.
-    public let with: Int
+    package let with: Int
     /// In how many it shows without it.
-    public let without: Int
+    package let without: Int
     /// In how many another violation, or none that could be decided, ends the run without it.
-    public let masked: Int
+    package let masked: Int
     /// Whether some run outside these pairs shows the violation without it.
-    public let hasCounterexample: Bool
+    package let hasCounterexample: Bool
     /// What follows from that.
-    public let role: Role
+    package let role: Role
 
     /// Creates the trial of an item from a sequential test.
-    public init(item: Item, effect: Effect, tally: Tally) {
+    package init(item: Item, effect: Effect, tally: Tally) {
       self.item = item
       self.effect = effect
       (tries, with, without, masked) = (tally.tries, tally.with, tally.without, tally.masked)
@@ -93,7 +93,7 @@ public struct Ablation: Codable, Hashable, Sendable {
   }
 
   /// Faults that can substitute for one another, and are therefore removed as one.
-  public enum Group: Codable, Hashable, Sendable {
+  package enum Group: Codable, Hashable, Sendable {
     /// Every fault of the plan whose kind has this name.
     case kind(String)
     /// A condition of links or clocks.
@@ -101,9 +101,9 @@ public struct Ablation: Codable, Hashable, Sendable {
   }
 
   /// What came of a comparison that is not about one item.
-  public struct Contrast: Codable, Hashable, Sendable {
+  package struct Contrast: Codable, Hashable, Sendable {
     /// What was compared.
-    public enum Scope: Codable, Hashable, Sendable {
+    package enum Scope: Codable, Hashable, Sendable {
       /// The whole run with and without every fault of a kind.
       case kind(String)
       /// The run with and without a condition of links from an instant on, in nanoseconds.
@@ -115,57 +115,57 @@ public struct Ablation: Codable, Hashable, Sendable {
     }
 
     /// What was compared.
-    public let scope: Scope
+    package let scope: Scope
     /// What this run shows without it.
-    public let effect: Effect
+    package let effect: Effect
     /// How often the violation shows with and without it.
-    public let tally: Tally
+    package let tally: Tally
 
     /// Creates the result of a comparison.
-    public init(_ scope: Scope, effect: Effect, tally: Tally) {
+    package init(_ scope: Scope, effect: Effect, tally: Tally) {
       (self.scope, self.effect, self.tally) = (scope, effect, tally)
     }
   }
 
   /// How much re-running is allowed.
-  public struct Limits: Hashable, Sendable {
+  package struct Limits: Hashable, Sendable {
     /// The number of runs.
-    public var runs = 6_000
+    package var runs = 6_000
     /// The number of events of all runs together; the run that exceeds it is the last.
     ///
     /// A forked run counts its own events and, for copying and judging, a part of the shared ones.
     /// A finding of fewer than 1,200 events gets less, in proportion.
-    public var events: UInt64 = 1_200_000
+    package var events: UInt64 = 1_200_000
 
     /// Creates the usual limits.
-    public init() {}
+    package init() {}
   }
 
   /// How many tries `withTogether` and `withoutTogether` are out of: the run and five neighbours.
-  public static let tries = 6
+  package static let tries = 6
 
   /// How many faults had ended before the story began without a trace, and were not left out singly.
-  public internal(set) var earlierFaults: Int
+  package internal(set) var earlierFaults: Int
   /// What was left out by itself: faults, the latest first, then conditions of links and clocks.
-  public internal(set) var trials: [Trial] = []
+  package internal(set) var trials: [Trial] = []
   /// The comparisons of whole kinds, of parts of the run and of no fault at all; nil if none was made.
-  public var contrasts: [Contrast]?
+  package var contrasts: [Contrast]?
   /// What was left out all at once: the same violation came about.
-  public internal(set) var together: [Item] = []
+  package internal(set) var together: [Item] = []
   /// In how many tries the violation shows without all of that at once, and without all that by
   /// itself is not needed either.
-  public internal(set) var withoutTogether = 0
+  package internal(set) var withoutTogether = 0
   /// In how many tries it shows with all of that; zero if that was not measured.
-  public internal(set) var withTogether = 0
+  package internal(set) var withTogether = 0
   /// What the limits left untried.
-  public internal(set) var untried: [Item] = []
+  package internal(set) var untried: [Item] = []
   /// How many runs it took.
-  public internal(set) var runs = 0
+  package internal(set) var runs = 0
   /// True if each trial is one rerun of the finding's own seed, as for external programs.
   package internal(set) var isExact: Bool?
 
   /// Creates the result of an ablation that has been made.
-  public init(
+  package init(
     trials: [Trial], together: [Item] = [], withoutTogether: Int = 0, withTogether: Int = 0,
     earlierFaults: Int = 0, runs: Int = 0
   ) {
@@ -178,5 +178,5 @@ public struct Ablation: Codable, Hashable, Sendable {
   }
 
   /// What was left out alone and has this role.
-  public func items(_ role: Role) -> [Item] { trials.filter { $0.role == role }.map(\.item) }
+  package func items(_ role: Role) -> [Item] { trials.filter { $0.role == role }.map(\.item) }
 }

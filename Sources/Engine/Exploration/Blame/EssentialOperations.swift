@@ -1,19 +1,19 @@
 import Checking
 import Determinism
-public import Histories
+package import Histories
 
 /// The few operations of an invalid history on which the verdict rests.
 ///
 /// An operation is *forgotten* by treating its outcome as unknown: it may have happened at any time
 /// after it was asked, or never. That only permits more orders, so a history that stays impossible
 /// did not need the answer.
-public struct EssentialOperations: Hashable, Sendable {
+package struct EssentialOperations: Hashable, Sendable {
   /// The operations in order of invocation; the impossible one is among them.
-  public let operations: [OperationID]
+  package let operations: [OperationID]
   /// How many other operations there were that could have mattered.
-  public let forgotten: Int
+  package let forgotten: Int
   /// Whether the verdict stands even if all others are forgotten at once.
-  public let isSufficient: Bool
+  package let isSufficient: Bool
 }
 
 extension EssentialOperations {

@@ -5,7 +5,7 @@ extension Ablation {
   /// is blamed at a score of 8. If the fault does not raise the failure rate, the first is no likelier
   /// than the second. Then 1.839 to the power of the score is a supermartingale, and by Ville's
   /// inequality the score ever reaches 8 with a probability below 1.839⁻⁸ < 1 %, whenever sampling stops.
-  public struct Tally: Codable, Hashable, Sendable {
+  package struct Tally: Codable, Hashable, Sendable {
     private static let scoreToBlame: Int = 8
     private static let penalty: Int = 3
     /// `needed` says "never without", so it is put to the test beyond the decision.
@@ -16,22 +16,22 @@ extension Ablation {
     private static let hitsToClear: Int = 12
 
     /// The number of pairs; the finding's own run is not among them, as it was chosen for failing.
-    public private(set) var tries: Int = 0
+    package private(set) var tries: Int = 0
     /// In how many the violation shows with the fault.
-    public private(set) var with: Int = 0
+    package private(set) var with: Int = 0
     /// In how many it shows without the fault.
-    public private(set) var without: Int = 0
+    package private(set) var without: Int = 0
     /// In how many the run without the fault ends in another violation, which may hide this one.
-    public private(set) var masked: Int = 0
+    package private(set) var masked: Int = 0
     /// Whether some run outside these pairs shows the violation without the fault.
-    public internal(set) var hasCounterexample: Bool = false
+    package internal(set) var hasCounterexample: Bool = false
     private var score: Int = 0
 
     /// Creates a test without pairs.
-    public init() {}
+    package init() {}
 
     /// Counts a pair of runs.
-    public mutating func add(with control: Effect, without treated: Effect) {
+    package mutating func add(with control: Effect, without treated: Effect) {
       tries += 1
       if control == .same { with += 1 }
       if treated == .same { without += 1 }
@@ -41,7 +41,7 @@ extension Ablation {
     }
 
     /// What follows from the pairs so far.
-    public var role: Role {
+    package var role: Role {
       if score >= Self.scoreToBlame {
         let showsWithout: Bool = without > 0 || hasCounterexample
         return Role.isNeeded(recursWith: true, mayShowWithout: showsWithout) ? .needed : .likelier
@@ -57,5 +57,5 @@ extension Ablation {
 
 extension Ablation.Role {
   /// Whether the violation was shown to depend on the fault.
-  public var isBlamed: Bool { self == .needed || self == .likelier }
+  package var isBlamed: Bool { self == .needed || self == .likelier }
 }

@@ -4,26 +4,26 @@ import Determinism
 ///
 /// What is still unseen follows from what was seen in one run or two only, as with species that somebody
 /// collects (Good 1953, Chao 1987; for fuzzing Böhme 2018).
-public struct BehaviourCensus: Sendable {
+package struct BehaviourCensus: Sendable {
   /// In how many runs each behaviour was seen.
   private var sightings = SortedMap<UInt32, Int>()
   /// How many runs there were.
-  public private(set) var runs = 0
+  package private(set) var runs = 0
 
   /// Creates the census of no runs.
-  public init() {}
+  package init() {}
 
   /// How many behaviours were seen.
-  public var count: Int { sightings.count }
+  package var count: Int { sightings.count }
 
   /// About how many behaviours no run has shown yet: rather more than fewer.
-  public var unseen: Int {
+  package var unseen: Int {
     let (once, twice) = (rare(1), rare(2))
     return once * (once - 1) / (2 * (twice + 1))
   }
 
   /// After how many more runs a new behaviour is to be expected; nil if none is in sight.
-  public var runsUntilNew: Int? {
+  package var runsUntilNew: Int? {
     let once = rare(1)
     return once == 0 ? nil : max(1, runs / once)
   }
@@ -58,7 +58,7 @@ extension BehaviourCensus: Codable {
   private enum CodingKeys: CodingKey { case behaviours, sightings, runs }
 
   /// Reads a census that was written down.
-  public init(from decoder: any Decoder) throws {
+  package init(from decoder: any Decoder) throws {
     let container = try decoder.container(keyedBy: CodingKeys.self)
     runs = try container.decode(Int.self, forKey: .runs)
     let behaviours = try container.decode([UInt32].self, forKey: .behaviours)
@@ -69,7 +69,7 @@ extension BehaviourCensus: Codable {
   }
 
   /// Writes it as two lists.
-  public func encode(to encoder: any Encoder) throws {
+  package func encode(to encoder: any Encoder) throws {
     var container = encoder.container(keyedBy: CodingKeys.self)
     try container.encode(runs, forKey: .runs)
     try container.encode(Array(sightings.keys), forKey: .behaviours)

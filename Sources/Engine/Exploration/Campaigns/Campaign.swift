@@ -1,7 +1,7 @@
 /// The loop that spreads the runs of a campaign over workers and collects their outcomes.
 ///
 /// A worker that dies during a run is replaced, and its death is that run's finding.
-public struct Campaign<Pool: WorkerPool> {
+package struct Campaign<Pool: WorkerPool> {
   private struct Worker {
     let number: Int
     /// The runs that the worker has not answered yet.
@@ -23,7 +23,7 @@ public struct Campaign<Pool: WorkerPool> {
   ///
   /// `shares` holds the number of turns that each scenario has in a round; the default is one each. Runs that have
   /// already `ended` are not made again.
-  public init(
+  package init(
     of scenarios: [String], shares: [Int]? = nil, seeds: CampaignSeeds, runLimit: UInt64,
     without ended: EndedRuns = EndedRuns(), workers count: Int, in pool: Pool
   ) throws(Pool.Failure) {
@@ -46,7 +46,7 @@ public struct Campaign<Pool: WorkerPool> {
   }
 
   /// Makes runs until none is left or `isEnough` returns true, and passes each outcome to `receive` as it arrives.
-  public mutating func run(
+  package mutating func run(
     isEnough: () -> Bool, receive: (Outcome, CampaignRun) -> Void
   ) throws(Pool.Failure) {
     while !workers.isEmpty {
@@ -124,13 +124,13 @@ public struct Campaign<Pool: WorkerPool> {
 }
 
 /// One run of a campaign.
-public struct CampaignRun: Codable, Hashable, Sendable {
+package struct CampaignRun: Codable, Hashable, Sendable {
   /// The run's position in the campaign, counted from zero.
-  public let ordinal: UInt64
+  package let ordinal: UInt64
   /// The index of the run's scenario among those of the campaign.
-  public let scenario: Int
+  package let scenario: Int
   /// The seed of the run.
-  public let seed: UInt64
+  package let seed: UInt64
 
   package init(ordinal: UInt64, scenario: Int, seed: UInt64) {
     (self.ordinal, self.scenario, self.seed) = (ordinal, scenario, seed)
@@ -142,7 +142,7 @@ extension Campaign {
   ///
   /// Returns that run with its outcome, or nil if no run has failed by the end or by the time `isEnough` returns
   /// true. `receive` is called for every run that ends.
-  public mutating func firstFinding(
+  package mutating func firstFinding(
     isEnough: () -> Bool, receive: () -> Void = {}
   ) throws(Pool.Failure) -> (outcome: Outcome, run: CampaignRun)? {
     var ended = EndedRuns(of: schedule.part)

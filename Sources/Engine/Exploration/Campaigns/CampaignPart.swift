@@ -1,26 +1,26 @@
 /// Which runs of a campaign are made here, when several machines share it: every nth, from one on.
 ///
 /// A part is a function of seeds, number and count alone, so a lost part can be run again.
-public struct CampaignPart: Codable, Hashable, Sendable {
+package struct CampaignPart: Codable, Hashable, Sendable {
   /// The number of the part, from one.
-  public let number: UInt64
+  package let number: UInt64
   /// How many parts there are.
-  public let count: UInt64
+  package let count: UInt64
 
   /// All runs.
-  public static let all = CampaignPart(1, of: 1)
+  package static let all = CampaignPart(1, of: 1)
 
   /// Creates a part; its number must lie between one and the count.
-  public init(_ number: UInt64, of count: UInt64) {
+  package init(_ number: UInt64, of count: UInt64) {
     precondition((1...max(count, 1)).contains(number), "there is no part \(number) of \(count)")
     (self.number, self.count) = (number, count)
   }
 
   /// The most parts that a campaign can have.
-  public static let most: UInt64 = 1_000_000
+  package static let most: UInt64 = 1_000_000
 
   /// Whether there is such a part; one that was decoded may be none.
-  public var isValid: Bool { number >= 1 && number <= count && count <= Self.most }
+  package var isValid: Bool { number >= 1 && number <= count && count <= Self.most }
 
   /// The place of its first run in the campaign.
   var first: UInt64 { number - 1 }
@@ -28,5 +28,5 @@ public struct CampaignPart: Codable, Hashable, Sendable {
 
 extension CampaignPart: CustomStringConvertible {
   /// The part as a command line says it, such as `3/16`.
-  public var description: String { "\(number)/\(count)" }
+  package var description: String { "\(number)/\(count)" }
 }

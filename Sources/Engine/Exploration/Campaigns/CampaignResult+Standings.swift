@@ -1,26 +1,26 @@
 extension CampaignResult {
   /// What a campaign shows about one property of one scenario.
-  public struct PropertyStanding: Hashable, Sendable {
+  package struct PropertyStanding: Hashable, Sendable {
     /// Held if some run exercised it and none violated it.
-    public let standing: Standing
+    package let standing: Standing
     /// The runs behind that.
-    public let tally: PropertyTally
+    package let tally: PropertyTally
   }
 
   func place(of scenario: String) -> Int? { judged.firstIndex { $0.scenario == scenario } }
 
   /// How many runs come from results of the first release, which recorded no standings.
-  public var untalliedRuns: Int { runs - judged.reduce(0) { $0 + ($1.tally?.runs ?? 0) } }
+  package var untalliedRuns: Int { runs - judged.reduce(0) { $0 + ($1.tally?.runs ?? 0) } }
 
   /// The scenarios of which no run has ended.
-  public var unrunScenarios: [String] {
+  package var unrunScenarios: [String] {
     // The first release listed a scenario that was named twice a second time, without properties.
     let run = judged.filter { $0.tally != nil || !$0.properties.isEmpty }.map(\.scenario)
     return judged.map(\.scenario).filter { !run.contains($0) }
   }
 
   /// The standing of each property of a scenario, in alphabetical order.
-  public func standings(of judged: Judged) -> [PropertyStanding] {
+  package func standings(of judged: Judged) -> [PropertyStanding] {
     let broken = groups.filter { $0.scenario == judged.scenario }.map(\.example.property)
     let names = broken.reduce(into: judged.properties) { if !$0.contains($1) { $0.append($1) } }
     let isTallied = untalliedRuns == 0

@@ -1,10 +1,10 @@
-public import Determinism
+package import Determinism
 
 /// What a campaign knows so far: a fold over the outcomes of its runs.
 ///
 /// It does not depend on the order in which outcomes arrive: of alike findings the one with
 /// the lowest number in the campaign is kept as the example.
-public struct CampaignResult: Codable, Sendable {
+package struct CampaignResult: Codable, Sendable {
   /// Something that some run of a scenario has to show: what another one shows says nothing about it.
   private struct Debt: Codable, Hashable, Sendable {
     let scenario: String
@@ -13,11 +13,11 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   /// A place that some run has to reach.
-  public struct Goal: Codable, Hashable, Sendable {
+  package struct Goal: Codable, Hashable, Sendable {
     /// Its name.
-    public let name: String
+    package let name: String
     /// How many runs reached it.
-    public fileprivate(set) var runs = 0
+    package fileprivate(set) var runs = 0
     /// The scenario whose programs declare it, unless a file names it.
     fileprivate var declaredIn: String?
 
@@ -28,13 +28,13 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   /// The properties that runs of a scenario were judged by.
-  public struct Judged: Codable, Hashable, Sendable {
+  package struct Judged: Codable, Hashable, Sendable {
     /// The scenario.
-    public let scenario: String
+    package let scenario: String
     /// The properties in alphabetical order.
-    public fileprivate(set) var properties: [String] = []
+    package fileprivate(set) var properties: [String] = []
     /// What its runs showed; nil before the first, and in results of the first release.
-    public fileprivate(set) var tally: ScenarioTally?
+    package fileprivate(set) var tally: ScenarioTally?
     /// Which roles its faults can never hit; nil in results that an earlier version wrote.
     package let reach: FaultReach?
     /// The finding that its runs must come upon, if any.
@@ -44,11 +44,11 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   /// What runs that ended early did not have to go through.
-  public struct Saving: Codable, Hashable, Sendable {
+  package struct Saving: Codable, Hashable, Sendable {
     /// How many runs that were.
-    public fileprivate(set) var runs: UInt64 = 0
+    package fileprivate(set) var runs: UInt64 = 0
     /// How much virtual time they left out.
-    public fileprivate(set) var saved = Nanoseconds.zero
+    package fileprivate(set) var saved = Nanoseconds.zero
   }
 
   /// Why a run could not be judged.
@@ -61,23 +61,23 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   /// How many runs ended.
-  public private(set) var runs = 0
+  package private(set) var runs = 0
   /// How many events they had.
-  public private(set) var events: UInt64 = 0
+  package private(set) var events: UInt64 = 0
   /// How much virtual time they took.
-  public private(set) var virtualTime = Nanoseconds.zero
+  package private(set) var virtualTime = Nanoseconds.zero
   /// How many runs were stopped early, and how much virtual time that saved.
-  public private(set) var stoppedEarly = Saving()
+  package private(set) var stoppedEarly = Saving()
   /// The sum of the digests of all runs: equal for equal campaigns, in whatever order they ran.
-  public private(set) var digestSum: UInt64 = 0
+  package private(set) var digestSum: UInt64 = 0
   /// How many runs could not be judged, with the reason of the one with the lowest number.
-  public var unknown: (count: Int, reason: String) { (unknownRuns, firstUnknown?.reason ?? "") }
+  package var unknown: (count: Int, reason: String) { (unknownRuns, firstUnknown?.reason ?? "") }
   /// The first of those runs, if it is known.
-  public var firstUnknownRun: (scenario: String, seed: UInt64)? {
+  package var firstUnknownRun: (scenario: String, seed: UInt64)? {
     firstUnknown.flatMap { doubt in doubt.seed.map { (doubt.scenario ?? "", $0) } }
   }
   /// The findings, by signature, in the order of their examples.
-  public var groups: [Group] {
+  package var groups: [Group] {
     unsortedGroups.filter { $0.cause?.isBeyondTolerance != true }.sorted { $0.rank < $1.rank }
   }
 
@@ -110,13 +110,13 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   /// How many runs reached each goal of any scenario, in the order of the scenario files.
-  public private(set) var goals: [Goal]
+  package private(set) var goals: [Goal]
   /// How often each kind of fault hit something.
-  public private(set) var faults: [Outcome.NamedCount] = []
+  package private(set) var faults: [Outcome.NamedCount] = []
   /// Which behaviours were seen in how many runs.
-  public private(set) var behaviours = BehaviourCensus()
+  package private(set) var behaviours = BehaviourCensus()
   /// What runs were judged by, scenario by scenario.
-  public private(set) var judged: [Judged]
+  package private(set) var judged: [Judged]
 
   private var unknownRuns = 0
   private var firstUnknown: Doubt?
@@ -129,7 +129,7 @@ public struct CampaignResult: Codable, Sendable {
 
   /// Creates the result of a campaign in which each experiment has to reach its goals, and to show the
   /// evidence that it owes.
-  public init(of experiments: [Experiment]) {
+  package init(of experiments: [Experiment]) {
     goals = experiments.flatMap(\.goals).reduce(into: []) { goals, name in
       if !goals.contains(where: { $0.name == name }) { goals.append(Goal(name: name)) }
     }
@@ -150,7 +150,7 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   /// The goals that no run of their scenario reached.
-  public var missedGoals: [String] { unreachedGoals.map(words) }
+  package var missedGoals: [String] { unreachedGoals.map(words) }
 
   private var unreachedGoals: [Debt] {
     owedGoals
@@ -160,12 +160,12 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   /// The goals of one scenario that none of its runs reached.
-  public func missedGoals(of scenario: String) -> [String] {
+  package func missedGoals(of scenario: String) -> [String] {
     unreachedGoals.filter { $0.scenario == scenario }.map(\.name)
   }
 
   /// The evidence of configured faults that no run showed: those faults never hit anything.
-  public var idleFaults: [String] { owedEvidence.map(words) }
+  package var idleFaults: [String] { owedEvidence.map(words) }
 
   private func words(_ debt: Debt) -> String {
     namesScenarios ? "\(debt.name) in \(debt.scenario)" : debt.name
@@ -185,14 +185,14 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   /// Whether the campaign cannot vouch for the system although it found nothing.
-  public var isInconclusive: Bool {
+  package var isInconclusive: Bool {
     unknown.count > 0 || !missedGoals.isEmpty || !idleFaults.isEmpty || !unrunScenarios.isEmpty
       || !shieldedData.isEmpty || !bypassedFaults.isEmpty
       || absentFindings.contains(where: \.isOverdue)
   }
 
   /// Takes in the outcome of the run with this number; returns the group if it is a new one.
-  public mutating func add(_ outcome: Outcome, ordinal: UInt64) -> Group? {
+  package mutating func add(_ outcome: Outcome, ordinal: UInt64) -> Group? {
     runs += 1
     digestSum &+= outcome.digest.value
     events = events.saturatingSum(with: outcome.events)
@@ -287,7 +287,7 @@ public struct CampaignResult: Codable, Sendable {
   }
 
   /// The answer for the system: the worst that the campaign knows.
-  public var verdict: Outcome.Verdict {
+  package var verdict: Outcome.Verdict {
     !groups.isEmpty ? .invalid : isInconclusive ? .unknown : .valid
   }
 }
@@ -296,7 +296,7 @@ extension CampaignResult {
   /// Takes in what another part of the same campaign found.
   ///
   /// All parts together give what one machine would have found, whatever the order.
-  public mutating func merge(_ part: CampaignResult) {
+  package mutating func merge(_ part: CampaignResult) {
     runs += part.runs
     events = events.saturatingSum(with: part.events)
     behaviours.merge(part.behaviours)

@@ -2,14 +2,14 @@ import Determinism
 import Simulation
 
 /// Which seeds a campaign has: the nth is a function of n alone, whatever the number of workers.
-public enum CampaignSeeds: Hashable, Sendable {
+package enum CampaignSeeds: Hashable, Sendable {
   /// Drawn from a base seed, without end.
   case drawn(from: UInt64)
   /// All of a range.
   case range(ClosedRange<UInt64>)
 
   /// Whether a campaign of so many scenarios, each with one turn or `share` turns, can have a run.
-  public func allows(_ run: CampaignRun, scenarios: Int, share: Int) -> Bool {
+  package func allows(_ run: CampaignRun, scenarios: Int, share: Int) -> Bool {
     (0...scenarios).contains { varying in
       let round = run.ordinal / UInt64(max(1, scenarios + varying * (share - 1)))
       return mayBe(run.seed, at: round)
@@ -39,7 +39,7 @@ public enum CampaignSeeds: Hashable, Sendable {
   }
 
   /// The nth seed, counted from zero, or nil if there are not so many.
-  public func seed(_ ordinal: UInt64) -> UInt64? {
+  package func seed(_ ordinal: UInt64) -> UInt64? {
     switch self {
     case .drawn(let base): Randomness(seed: base).draw(.campaign, 0, ordinal).bits
     case .range(let range):

@@ -7,7 +7,7 @@ extension CampaignStanding {
   private static let mostRuns = 1 << 39
 
   /// What cannot be true of it, in words; nil if it is consistent.
-  public var inconsistency: String? {
+  package var inconsistency: String? {
     let part = ended.part
     guard part.isValid else { return "there is no part \(part)" }
     guard (0...Self.mostRuns).contains(result.runs), ended.count == UInt64(result.runs) else {

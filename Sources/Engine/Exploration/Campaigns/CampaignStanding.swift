@@ -1,24 +1,24 @@
-public import Determinism
+package import Determinism
 
 /// How a campaign stands: all that has to be known to go on with it in another process.
-public struct CampaignStanding: Codable, Sendable {
+package struct CampaignStanding: Codable, Sendable {
   /// A run with its fingerprint, by which a later process sees whether runs are still the same.
-  public struct Witness: Codable, Sendable {
+  package struct Witness: Codable, Sendable {
     /// The run.
-    public let run: CampaignRun
+    package let run: CampaignRun
     /// The fingerprint of its events.
-    public let digest: Digest
+    package let digest: Digest
   }
 
   /// What the runs that have ended say.
-  public private(set) var result: CampaignResult
+  package private(set) var result: CampaignResult
   /// Which runs those are.
-  public private(set) var ended: EndedRuns
+  package private(set) var ended: EndedRuns
   /// The last of them that did not die with its process.
-  public private(set) var witness: Witness?
+  package private(set) var witness: Witness?
 
   /// Creates the beginning of a part of a campaign.
-  public init(of experiments: [Experiment], part: CampaignPart) {
+  package init(of experiments: [Experiment], part: CampaignPart) {
     result = CampaignResult(of: experiments)
     ended = EndedRuns(of: part)
   }
@@ -41,7 +41,7 @@ public struct CampaignStanding: Codable, Sendable {
   }
 
   /// Takes in a run that has ended; returns what it found if nothing like it was known.
-  public mutating func add(_ outcome: Outcome, of run: CampaignRun) -> CampaignResult.Group? {
+  package mutating func add(_ outcome: Outcome, of run: CampaignRun) -> CampaignResult.Group? {
     ended.insert(run.ordinal)
     if outcome.events > 0 { witness = Witness(run: run, digest: outcome.digest) }
     return result.add(outcome, ordinal: run.ordinal)

@@ -1,25 +1,25 @@
 /// Plants known bugs in a campaign's own scenarios: a campaign that misses them proves nothing.
-public struct Canary: Sendable {
+package struct Canary: Sendable {
   /// What came of planting one bug in one scenario.
-  public struct Result: Hashable, Sendable {
+  package struct Result: Hashable, Sendable {
     /// The scenario's name.
-    public let scenario: String
+    package let scenario: String
     /// The planted bug.
-    public let defect: String
+    package let defect: String
     /// The property that it broke, or nil if it was not found.
-    public let property: String?
+    package let property: String?
     /// How many runs it took.
-    public let runs: UInt64
+    package let runs: UInt64
   }
 
   /// How many runs a scenario gets to find a planted bug.
-  public static let runLimit: UInt64 = 2_000
+  package static let runLimit: UInt64 = 2_000
 
   private let scenarios: [ScenarioUnderTest]
   private let seeds: CampaignSeeds
 
   /// Creates a canary for the scenarios of a campaign.
-  public init(_ scenarios: [ScenarioUnderTest], seeds: CampaignSeeds) {
+  package init(_ scenarios: [ScenarioUnderTest], seeds: CampaignSeeds) {
     self.scenarios = scenarios
     self.seeds = seeds
   }
@@ -27,7 +27,7 @@ public struct Canary: Sendable {
   /// Plants every known bug of every scenario in turn, and runs until it is found or `isEnough`.
   ///
   /// A worker that dies of a planted bug has found it; `makeWorker` starts the next one.
-  public func run<Pool>(
+  package func run<Pool>(
     isEnough: () -> Bool, makeWorker: () throws(Pool.Failure) -> SoleWorker<Pool>,
     receive: (Result) -> Void
   ) throws(Pool.Failure) {

@@ -1,17 +1,17 @@
 /// How the process of a run died: of which signal, and where, as far as the Swift runtime could tell.
-public struct Death: Hashable, Sendable {
+package struct Death: Hashable, Sendable {
   /// The signal; a Swift trap arrives as 4 or 5, a run without end as 24, one that
   /// needs too much memory as 25.
-  public let signal: Int32
+  package let signal: Int32
   /// What went wrong in the runtime's words, such as `Fatal error: Index out of range`.
-  public let message: String?
+  package let message: String?
   /// The innermost function that does not belong to the system's libraries.
-  public let function: String?
+  package let function: String?
   /// Its file and line.
-  public let place: String?
+  package let place: String?
 
   /// Creates the death of a process of which at least the signal is known.
-  public init(
+  package init(
     signal: Int32, message: String? = nil, function: String? = nil, place: String? = nil
   ) {
     self.signal = signal

@@ -1,25 +1,25 @@
-public import Determinism
+package import Determinism
 import Simulation
 
 /// Runs the same seeds here and in a worker whose surroundings must not matter, and finds the first
 /// that differs.
-public struct DeterminismComparison: Sendable {
+package struct DeterminismComparison: Sendable {
   /// Two runs that should have been one.
-  public struct Mismatch: Hashable, Sendable {
+  package struct Mismatch: Hashable, Sendable {
     /// The scenario's place.
-    public let scenario: Int
+    package let scenario: Int
     /// The seed.
-    public let seed: UInt64
+    package let seed: UInt64
     /// The number of the first event that differs, counted from one.
-    public let event: UInt64
+    package let event: UInt64
     /// That event as it was here.
-    public let here: EventFields
+    package let here: EventFields
     /// That event as it was there.
-    public let there: EventFields
+    package let there: EventFields
   }
 
   /// What came of a comparison.
-  public enum Result: Hashable, Sendable {
+  package enum Result: Hashable, Sendable {
     /// All runs were equal; so many were compared.
     case identical(comparisons: UInt64)
     /// A run differed.
@@ -32,7 +32,7 @@ public struct DeterminismComparison: Sendable {
   private let seeds: ClosedRange<UInt64>
 
   /// Creates a comparison of the seeds from one to `runs` of some experiments.
-  public init(_ experiments: [Experiment], runs: UInt64) {
+  package init(_ experiments: [Experiment], runs: UInt64) {
     self.init(experiments, seeds: 1...max(1, runs))
   }
 
@@ -41,7 +41,7 @@ public struct DeterminismComparison: Sendable {
   }
 
   /// Compares an experiment's runs with those of a worker until one differs or `isEnough` says so.
-  public func compare<Pool>(
+  package func compare<Pool>(
     _ number: Int, with worker: inout SoleWorker<Pool>, isEnough: () -> Bool
   ) throws(Pool.Failure) -> Result {
     let experiment = experiments[number]
@@ -77,7 +77,7 @@ public struct DeterminismComparison: Sendable {
   }
 
   /// The number of the first event at which two runs differ, or nil if they are equal.
-  public static func firstDivergence(
+  package static func firstDivergence(
     _ digests: ChunkedLog<UInt64>, _ others: [UInt64]
   ) -> UInt64? {
     if let position = Determinism.firstDivergence(digests, others) { return UInt64(position) + 1 }

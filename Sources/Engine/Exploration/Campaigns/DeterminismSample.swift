@@ -1,21 +1,21 @@
-public import Determinism
+package import Determinism
 
 /// Some runs of a campaign with their digests, to be run again elsewhere when it is over.
-public struct DeterminismSample: Sendable {
+package struct DeterminismSample: Sendable {
   /// The most runs that a sample has: it should cost little beside the campaign.
   private static let most: UInt64 = 200
 
   /// The runs.
-  public private(set) var runs: [(run: CampaignRun, digest: Digest)] = []
+  package private(set) var runs: [(run: CampaignRun, digest: Digest)] = []
   private let interval: Int
 
   /// Creates an empty sample of every so-manieth run; none if the number is zero.
-  public init(every interval: Int) {
+  package init(every interval: Int) {
     self.interval = interval
   }
 
   /// Takes in a run if it is one of those; a run that trapped has no digest.
-  public mutating func add(_ outcome: Outcome, of run: CampaignRun) {
+  package mutating func add(_ outcome: Outcome, of run: CampaignRun) {
     guard interval > 0, outcome.events > 0 else { return }
     let (place, rest) = run.ordinal.quotientAndRemainder(dividingBy: UInt64(interval))
     guard rest == 0, place < Self.most else { return }
@@ -23,7 +23,7 @@ public struct DeterminismSample: Sendable {
   }
 
   /// Runs the sample again, backwards, and returns the first run that differs or dies.
-  public func firstMismatch<Pool>(
+  package func firstMismatch<Pool>(
     with worker: inout SoleWorker<Pool>, isEnough: () -> Bool
   ) throws(Pool.Failure) -> CampaignRun? {
     for (run, digest) in runs.reversed() where !isEnough() {

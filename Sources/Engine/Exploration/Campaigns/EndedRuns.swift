@@ -1,22 +1,22 @@
 /// Which runs of a campaign have ended here: all before some run, but for the few that are missing.
 ///
 /// Runs end in any order, so a campaign that is to go on later has to know more than their number.
-public struct EndedRuns: Codable, Hashable, Sendable {
+package struct EndedRuns: Codable, Hashable, Sendable {
   /// The share of the campaign's runs that are made here.
-  public let part: CampaignPart
+  package let part: CampaignPart
   /// The place in the campaign of the first run behind all that have ended.
-  public private(set) var next: UInt64
+  package private(set) var next: UInt64
   /// The places of the runs before it that have not ended, in ascending order.
-  public private(set) var missing: [UInt64] = []
+  package private(set) var missing: [UInt64] = []
 
   /// Creates the beginning of a part, where no run has ended.
-  public init(of part: CampaignPart = .all) {
+  package init(of part: CampaignPart = .all) {
     self.part = part
     next = part.first
   }
 
   /// Takes in that the run at a place has ended.
-  public mutating func insert(_ place: UInt64) {
+  package mutating func insert(_ place: UInt64) {
     while next <= place {
       missing.append(next)
       next += part.count
@@ -34,7 +34,7 @@ public struct EndedRuns: Codable, Hashable, Sendable {
   }
 
   /// Whether every run up to a place has ended.
-  public func reaches(_ place: UInt64) -> Bool {
+  package func reaches(_ place: UInt64) -> Bool {
     next > place && missing.allSatisfy { $0 > place }
   }
 }

@@ -3,29 +3,29 @@ extension CampaignResult {
   ///
   /// One signature may hide several bugs. So beside the first run, which is the example, a group keeps for
   /// each fault the first run in which that fault hit nothing: what needs it cannot have happened there.
-  public struct Group: Codable, Sendable {
+  package struct Group: Codable, Sendable {
     /// A run that is kept because some faults hit nothing in it.
-    public struct Exemplar: Codable, Hashable, Sendable {
+    package struct Exemplar: Codable, Hashable, Sendable {
       /// Its place in the campaign.
-      public let ordinal: UInt64
+      package let ordinal: UInt64
       /// Its seed.
-      public let seed: UInt64
+      package let seed: UInt64
       /// The faults without which no earlier run shows the finding.
-      public fileprivate(set) var without: [String]
+      package fileprivate(set) var without: [String]
     }
 
     /// The example, which has the lowest number among the runs that show it first, or else among all.
-    public private(set) var example: Finding
+    package private(set) var example: Finding
     /// The scenario that shows it.
-    public let scenario: String
+    package let scenario: String
     /// The example's place in the campaign.
-    public private(set) var ordinal: UInt64
+    package private(set) var ordinal: UInt64
     /// How many runs showed it.
-    public private(set) var count = 1
+    package private(set) var count = 1
     /// The number of events of the example.
-    public private(set) var events: UInt64
+    package private(set) var events: UInt64
     /// The runs that are kept, in the order of the campaign.
-    public private(set) var exemplars: [Exemplar]
+    package private(set) var exemplars: [Exemplar]
     /// What the failure needs; nil unless `orrery test` has looked for that.
     package internal(set) var cause: FailureCause?
 
@@ -43,7 +43,7 @@ extension CampaignResult {
     var rank: (UInt64, Int, String) { (ordinal, example.isFurther == true ? 1 : 0, example.kind) }
 
     /// The first run that shows the finding although a fault hit nothing.
-    public func exemplar(without fault: String) -> Exemplar? {
+    package func exemplar(without fault: String) -> Exemplar? {
       exemplars.first { $0.without.contains(fault) }
     }
 

@@ -1,19 +1,19 @@
 /// What the runs of a scenario showed about one property, counted by standing.
-public struct PropertyTally: Codable, Hashable, Sendable {
+package struct PropertyTally: Codable, Hashable, Sendable {
   /// The property.
-  public let name: String
+  package let name: String
   /// In how many runs it was exercised and held.
-  public private(set) var held = 0
+  package private(set) var held = 0
   /// In how many runs it was violated.
-  public private(set) var violated = 0
+  package private(set) var violated = 0
   /// In how many runs it had nothing to decide.
-  public private(set) var notExercised = 0
+  package private(set) var notExercised = 0
   /// In how many runs a setting waived it.
-  public private(set) var notPromised = 0
+  package private(set) var notPromised = 0
   /// In how many runs it could not be decided.
-  public private(set) var unknown = 0
+  package private(set) var unknown = 0
   /// The settings that waived it, in alphabetical order.
-  public private(set) var waivers: [String] = []
+  package private(set) var waivers: [String] = []
   /// The setting that it rested on where it held, as a clause.
   package private(set) var assumption: String?
   /// True for one of the system's own rules; nil for any other property, and in older results.

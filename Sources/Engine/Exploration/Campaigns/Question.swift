@@ -1,9 +1,9 @@
-public import Determinism
+package import Determinism
 
 /// What a worker is asked about a run of one of its scenarios.
-public struct Question: Codable, Hashable, Sendable {
+package struct Question: Codable, Hashable, Sendable {
   /// What is to be found out.
-  public enum Matter: Codable, Hashable, Sendable {
+  package enum Matter: Codable, Hashable, Sendable {
     /// What the run says about the system, with a known bug planted in it if one is named.
     case outcome(planting: String?)
     /// What the run of another scenario says, given as the text of its file.
@@ -19,14 +19,14 @@ public struct Question: Codable, Hashable, Sendable {
   }
 
   /// The scenario's place among those that the worker knows.
-  public let scenario: Int
+  package let scenario: Int
   /// The seed of the run.
-  public let seed: UInt64
+  package let seed: UInt64
   /// What is to be found out.
-  public let matter: Matter
+  package let matter: Matter
 
   /// Creates a question.
-  public init(_ matter: Matter, scenario: Int, seed: UInt64) {
+  package init(_ matter: Matter, scenario: Int, seed: UInt64) {
     self.scenario = scenario
     self.seed = seed
     self.matter = matter
@@ -34,7 +34,7 @@ public struct Question: Codable, Hashable, Sendable {
 }
 
 /// What a worker found out.
-public enum Answer: Codable, Sendable {
+package enum Answer: Codable, Sendable {
   /// What the run says about the system.
   case outcome(Outcome)
   /// The text that came with the question is no scenario.

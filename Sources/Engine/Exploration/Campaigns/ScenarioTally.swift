@@ -1,19 +1,19 @@
-public import Determinism
-public import ProtocolKit
+package import Determinism
+package import ProtocolKit
 
 /// What the runs of one scenario showed besides findings; it does not depend on their order.
-public struct ScenarioTally: Codable, Hashable, Sendable {
+package struct ScenarioTally: Codable, Hashable, Sendable {
   /// The runs that lost, duplicated or reordered acknowledged data as their settings allow, with the first of them.
-  public struct Loss: Codable, Hashable, Sendable {
+  package struct Loss: Codable, Hashable, Sendable {
     /// How many runs that were.
-    public fileprivate(set) var runs: Int
+    package fileprivate(set) var runs: Int
     /// The seed of the first.
-    public let seed: UInt64
+    package let seed: UInt64
     /// What happened in it, each with the option that makes that a failure.
-    public let details: [String]
+    package let details: [String]
     let ordinal: UInt64
     /// In how many of the runs each setting was a cause, by name; nil in older results.
-    public fileprivate(set) var settings: [Outcome.NamedCount]?
+    package fileprivate(set) var settings: [Outcome.NamedCount]?
     /// The first of the `details` without the clause that names the setting; nil in older results.
     package fileprivate(set) var example: String?
 
@@ -32,11 +32,11 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
   }
 
   /// The longest time without service, with the first run that had it.
-  public struct LongestOutage: Codable, Hashable, Sendable {
+  package struct LongestOutage: Codable, Hashable, Sendable {
     /// How long it lasted.
-    public let length: Nanoseconds
+    package let length: Nanoseconds
     /// The seed of the run.
-    public let seed: UInt64
+    package let seed: UInt64
     let ordinal: UInt64
     /// Nil in older results.
     package let circumstances: OutageCircumstances?
@@ -51,15 +51,15 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
   }
 
   /// How many runs are counted.
-  public private(set) var runs = 0
+  package private(set) var runs = 0
   /// The properties in alphabetical order.
-  public private(set) var properties: [PropertyTally] = []
+  package private(set) var properties: [PropertyTally] = []
   /// Permitted losses of acknowledged data, if any run had one.
-  public private(set) var loss: Loss?
+  package private(set) var loss: Loss?
   private var duplication: Loss?
   private var reordering: Loss?
   /// The longest time without service, if any run measured one.
-  public private(set) var outage: LongestOutage?
+  package private(set) var outage: LongestOutage?
   /// How often each kind of fault hit the nodes of each role; nil if an earlier version made some runs.
   package private(set) var faultsByRole: [RoleFaults]? = []
   /// What the runs said about their data, in the order of the campaign; nil in older results.
@@ -74,7 +74,7 @@ public struct ScenarioTally: Codable, Hashable, Sendable {
   package private(set) var warnings: [WarningTally]?
 
   /// The runs with an anomaly that their settings allow, if there are any.
-  public private(set) subscript(kind: DataAnomaly) -> Loss? {
+  package private(set) subscript(kind: DataAnomaly) -> Loss? {
     get { kind == .loss ? loss : kind == .duplication ? duplication : reordering }
     set {
       switch kind {

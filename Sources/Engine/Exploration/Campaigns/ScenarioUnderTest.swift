@@ -2,17 +2,17 @@ import Determinism
 import Simulation
 
 /// A scenario as campaigns see it: what runs, and the known bugs that can be planted in it.
-public struct ScenarioUnderTest: Sendable {
+package struct ScenarioUnderTest: Sendable {
   /// What runs.
-  public let experiment: Experiment
+  package let experiment: Experiment
   /// The known bugs that can be planted.
-  public let defects: [String]
+  package let defects: [String]
   private let plant: @Sendable (_ defect: String) -> Experiment
   private let read: @Sendable (_ text: String) -> Experiment?
 
   /// Creates a scenario under test; `plant` makes the experiment with one of the defects, `read` that of
   /// another scenario's text.
-  public init(
+  package init(
     _ experiment: Experiment, defects: [String],
     plant: @escaping @Sendable (_ defect: String) -> Experiment,
     read: @escaping @Sendable (_ text: String) -> Experiment? = { _ in nil }
@@ -26,7 +26,7 @@ public struct ScenarioUnderTest: Sendable {
   /// Runs what a question is about and answers it.
   ///
   /// Cost: one run, for an ablation up to two hundred, for futures one each.
-  public func answer(_ question: Question) -> Answer {
+  package func answer(_ question: Question) -> Answer {
     let seed = question.seed
     switch question.matter {
     case .outcome(let defect):

@@ -1,16 +1,16 @@
-public import Determinism
+package import Determinism
 
 /// A single worker that is asked one thing at a time.
-public struct SoleWorker<Pool: WorkerPool> {
+package struct SoleWorker<Pool: WorkerPool> {
   /// What came of a question.
-  public enum Reply<Content> {
+  package enum Reply<Content> {
     /// The answer.
     case answered(Content)
     /// The worker died: it must not be asked again.
     case died(Death)
 
     /// The answer, or nil if there was none.
-    public var answer: Content? {
+    package var answer: Content? {
       if case .answered(let content) = self { content } else { nil }
     }
   }
@@ -19,13 +19,13 @@ public struct SoleWorker<Pool: WorkerPool> {
   private let number: Int
 
   /// Starts the worker.
-  public init(in pool: Pool) throws(Pool.Failure) {
+  package init(in pool: Pool) throws(Pool.Failure) {
     self.pool = pool
     number = try self.pool.start()
   }
 
   /// What a run says about the system, with a known bug planted in it if one is named.
-  public mutating func outcome(
+  package mutating func outcome(
     of scenario: Int, seed: UInt64, planting defect: String? = nil
   ) throws(Pool.Failure) -> Reply<Outcome> {
     try ask(Question(.outcome(planting: defect), scenario: scenario, seed: seed)) {
@@ -34,7 +34,7 @@ public struct SoleWorker<Pool: WorkerPool> {
   }
 
   /// The running digest after every event of a run.
-  public mutating func digests(
+  package mutating func digests(
     of scenario: Int, seed: UInt64
   ) throws(Pool.Failure) -> Reply<[UInt64]> {
     try ask(Question(.digests, scenario: scenario, seed: seed)) {
@@ -43,7 +43,7 @@ public struct SoleWorker<Pool: WorkerPool> {
   }
 
   /// The event of a number, counted from one, or what stands for one that the run does not have.
-  public mutating func event(
+  package mutating func event(
     _ number: UInt64, of scenario: Int, seed: UInt64
   ) throws(Pool.Failure) -> Reply<EventFields> {
     try ask(Question(.event(number), scenario: scenario, seed: seed)) {
@@ -52,7 +52,7 @@ public struct SoleWorker<Pool: WorkerPool> {
   }
 
   /// Which troubles a violation needs from an instant on; nil if nothing is violated.
-  public mutating func ablation(
+  package mutating func ablation(
     of scenario: Int, seed: UInt64, since: Instant
   ) throws(Pool.Failure) -> Reply<Ablation?> {
     try ask(Question(.ablation(since: since), scenario: scenario, seed: seed)) {

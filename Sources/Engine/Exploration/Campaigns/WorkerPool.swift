@@ -2,7 +2,7 @@
 ///
 /// A worker answers its questions in the order in which they were asked. A run that ends with a trap
 /// takes its worker with it, which is an event like an answer.
-public protocol WorkerPool {
+package protocol WorkerPool {
   /// What can go wrong with the workers themselves.
   associatedtype Failure: Error
 
@@ -21,7 +21,7 @@ public protocol WorkerPool {
 }
 
 /// News of a worker.
-public enum WorkerEvent: Sendable {
+package enum WorkerEvent: Sendable {
   /// It has answered its oldest open question.
   case answered(worker: Int, Answer)
   /// It has left after it was dismissed or stopped.

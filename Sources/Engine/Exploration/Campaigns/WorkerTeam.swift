@@ -1,25 +1,25 @@
 /// Workers that are asked one thing each at the same time.
-public struct WorkerTeam<Pool: WorkerPool> {
+package struct WorkerTeam<Pool: WorkerPool> {
   /// What came of a question.
-  public typealias Reply = SoleWorker<Pool>.Reply<Answer>
+  package typealias Reply = SoleWorker<Pool>.Reply<Answer>
 
   private var pool: Pool
   private var members: [Int] = []
 
   /// Starts the workers.
-  public init(of count: Int, in pool: Pool) throws(Pool.Failure) {
+  package init(of count: Int, in pool: Pool) throws(Pool.Failure) {
     precondition(count > 0, "a team has a member")
     self.pool = pool
     for _ in 0..<count { members.append(try self.pool.start()) }
   }
 
   /// How many questions it takes at once.
-  public var count: Int { members.count }
+  package var count: Int { members.count }
 
   /// Asks each member at most one question and waits for all; replies are in the order of the questions.
   ///
   /// A member that dies is replaced.
-  public mutating func ask(_ questions: [Question]) throws(Pool.Failure) -> [Reply] {
+  package mutating func ask(_ questions: [Question]) throws(Pool.Failure) -> [Reply] {
     precondition(questions.count <= members.count, "every member takes one question")
     for (question, member) in zip(questions, members) { pool.ask(question, of: member) }
     var replies: [Reply?] = questions.map { _ in nil }

@@ -13,7 +13,7 @@ public struct Evidence: Sendable {
   /// The certificate, if clients' histories were judged.
   public let explanation: Explanation?
   /// The operations on which the certificate rests; found only for a run that is fully recorded.
-  public let essential: EssentialOperations?
+  package let essential: EssentialOperations?
   /// Whether a rule was violated by the state at the end of the run, and not by an event.
   public let isAtEnd: Bool
   /// Whether it is about lost, duplicated or reordered data, whose way through the run is the story.

@@ -39,7 +39,7 @@ public struct Experiment: Sendable {
 
   /// Creates an experiment from the functions that run the world of a seed, or futures of it, and judge
   /// it, and from the one that hands it out to be studied.
-  public init(
+  package init(
     name: String, goals: [String], owedEvidence: [String],
     futures: @escaping @Sendable (_ seed: UInt64, _ turn: Turn) -> [RunRecord] = { _, _ in [] },
     study: @escaping @Sendable (_ seed: UInt64) -> StudiedRun? = { _ in nil },

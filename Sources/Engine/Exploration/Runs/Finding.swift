@@ -21,7 +21,7 @@ public struct Finding: Hashable, Sendable {
   @Boxed private(set) var storedSubject: FindingSubject?
 
   /// Why the seed does not repeat the run; nil if it does, or if that was not tried.
-  public internal(set) var replayObstacle: ReplayObstacle?
+  package internal(set) var replayObstacle: ReplayObstacle?
 
   /// True if its run has another finding first, which stories and shrinking are about.
   ///

@@ -1,5 +1,5 @@
 public import Checking
-public import Determinism
+package import Determinism
 public import Histories
 public import ProtocolKit
 
@@ -138,35 +138,35 @@ extension Assessment {
 }
 
 /// Which properties are judged besides the machine's own rules.
-public struct ScenarioJudges: Sendable {
+package struct ScenarioJudges: Sendable {
   /// The property that forbids every loss of acknowledged data.
-  public static let lossProperty: String = DataAnomaly.loss.property
+  package static let lossProperty: String = DataAnomaly.loss.property
   /// The property that bounds the time without service.
-  public static let outageProperty: String = "availability"
+  package static let outageProperty: String = "availability"
 
   /// What is asked about what clients saw, in this order.
-  public var histories: [HistoryJudge]
+  package var histories: [HistoryJudge]
   /// Whether operations must complete after the faults have healed.
-  public var progress: Bool
+  package var progress: Bool
   /// The places that some run of a campaign must reach.
-  public var goals: [String]
+  package var goals: [String]
   /// The places that no run may reach.
-  public var forbidden: [String]
+  package var forbidden: [String]
   /// The functions that may wait for another client however long it takes.
-  public var waitingFunctions: [String]
+  package var waitingFunctions: [String]
   /// The judges that are not promised, or that the scenario leaves out.
-  public var unasked: [HistoryJudge] = []
+  package var unasked: [HistoryJudge] = []
   /// Whether a loss of acknowledged data is a violation even where the settings allow it.
-  public var failsOnLoss: Bool {
+  package var failsOnLoss: Bool {
     get { failsOn.contains(.loss) }
     set { failsOn = failsOn.filter { $0 != .loss } + (newValue ? [.loss] : []) }
   }
   /// The anomalies that are violations even where the settings allow them.
-  public var failsOn: [DataAnomaly] = []
+  package var failsOn: [DataAnomaly] = []
   /// The judges that the scenario asks for by name, which nothing that happens in a run waives.
   package var named: [String] = []
   /// The longest time without service that is no violation; nil for any.
-  public var maxOutage: Nanoseconds?
+  package var maxOutage: Nanoseconds?
   /// Chooses which of a run's findings comes first; nil keeps the order of judging.
   package var focus: (@Sendable (Finding) -> Bool)?
 
@@ -182,7 +182,7 @@ public struct ScenarioJudges: Sendable {
   }
 
   /// Creates a bench of judges.
-  public init(
+  package init(
     histories: [HistoryJudge], progress: Bool, goals: [String], forbidden: [String] = [],
     waitingFunctions: [String] = []
   ) {

@@ -171,7 +171,7 @@ public struct Outcome: Codable, Hashable, Sendable {
 
 extension Outcome {
   /// The outcome of a run that ended with the death of its process.
-  public init(trapIn scenario: String, seed: UInt64, death: Death) {
+  package init(trapIn scenario: String, seed: UInt64, death: Death) {
     let finding = Finding(
       scenario: scenario, property: "no-trap", kind: death.kind, detail: death.detail, seed: seed)
     self.init(

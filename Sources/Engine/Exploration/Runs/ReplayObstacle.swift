@@ -3,16 +3,16 @@ import ProtocolKit
 import Simulation
 
 /// Why a seed does not repeat a run.
-public struct ReplayObstacle: Codable, Hashable, Sendable {
+package struct ReplayObstacle: Codable, Hashable, Sendable {
   /// The property that bounds a program's processor time and memory.
   package static let limitsProperty: String = "node-within-limits"
 
   /// Whether the programs ran in real time, so that nobody expected it to.
-  public let isRealTime: Bool
+  package let isRealTime: Bool
   /// The reason, or the likely cause of a difference, as a clause.
-  public let cause: String
+  package let cause: String
   /// The first event in which two runs differed, in the one and in the other; empty if none is known.
-  public let difference: [String]
+  package let difference: [String]
   /// Likewise the first trapped system call, and the first log line; nil if none differs.
   package fileprivate(set) var call: [String]?
   package fileprivate(set) var logLine: [String]?

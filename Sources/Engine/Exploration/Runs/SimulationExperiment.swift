@@ -1,13 +1,13 @@
 import Checking
-public import Determinism
+package import Determinism
 import Histories
 import ProtocolKit
-public import Simulation
+package import Simulation
 
 /// A scenario as the worlds that its seeds make.
-public struct SimulationExperiment: Sendable {
+package struct SimulationExperiment: Sendable {
   /// The scenario's name.
-  public let name: String
+  package let name: String
   @Boxed private(set) var world: WorldConfiguration
   package var deployment: Deployment
   @Boxed private(set) var profile: FaultProfile
@@ -15,12 +15,12 @@ public struct SimulationExperiment: Sendable {
   /// What is done by hand in every run.
   var interventions: [Intervention]
   /// What is judged besides the machine's own rules.
-  @Boxed public internal(set) var judges: ScenarioJudges
+  @Boxed package internal(set) var judges: ScenarioJudges
   /// What the adaptive nemesis adds to the plan of one seed, if that is known.
   var pinned: (seed: UInt64, additions: FaultPlan)?
 
   /// Creates the experiment.
-  public init(
+  package init(
     name: String, world: WorldConfiguration, deployment: Deployment,
     profile: FaultProfile, script: FaultPlan, interventions: [Intervention] = [],
     judges: ScenarioJudges
@@ -45,7 +45,7 @@ public struct SimulationExperiment: Sendable {
   package var canBeCopied: Bool { deployment.canBeCopied }
 
   /// The names of the evidence that a campaign must show: every trouble that is configured.
-  public var owedEvidence: [String] {
+  package var owedEvidence: [String] {
     let kinds = FaultKind.allCases.filter { kind in
       profile.entries.contains { $0.parameters.kind == kind }
         && profile.kindsOfNemesis?.contains(kind) != true
@@ -85,7 +85,7 @@ public struct SimulationExperiment: Sendable {
   }
 
   /// The world of a seed before its first event.
-  public func world(
+  package func world(
     seed: UInt64, recording: RecordingLevel, without omissions: Omissions = Omissions()
   ) -> Simulator {
     var simulator: Simulator = world(
@@ -148,7 +148,7 @@ public struct SimulationExperiment: Sendable {
   }
 
   /// Runs the world of a seed, without what is omitted, and judges it.
-  public func run(
+  package func run(
     seed: UInt64, recording: RecordingLevel, without omissions: Omissions = Omissions()
   ) -> RunRecord {
     // A changed run keeps the faults of the unchanged one, so that the two can be compared.
@@ -170,7 +170,7 @@ public struct SimulationExperiment: Sendable {
   ///
   /// The first future keeps its chance. The world is run up to the event once, without a record, and
   /// every future begins with a copy of it. Processes cannot be copied, so they run up to it for each.
-  public func futures(seed: UInt64, from turn: Turn) -> [RunRecord] {
+  package func futures(seed: UInt64, from turn: Turn) -> [RunRecord] {
     let shared: Simulator? = canBeCopied ? past(of: seed, before: turn) : nil
     return (0..<UInt64(turn.count)).compactMap { number in
       (canBeCopied ? shared : past(of: seed, before: turn)).map {
@@ -216,7 +216,7 @@ public struct SimulationExperiment: Sendable {
   }
 
   /// The run of a seed before its first event, to be studied.
-  public func study(seed: UInt64) -> StudiedRun {
+  package func study(seed: UInt64) -> StudiedRun {
     StudiedRun(of: self, seed: seed)
   }
 

@@ -20,7 +20,7 @@ public enum Standing: String, Codable, Hashable, Sendable, CaseIterable {
 
 extension Outcome.PropertyResult {
   /// What the run shows about the property.
-  public var standing: Standing {
+  package var standing: Standing {
     if status == .violated { return .violated }
     if waiver != nil { return .notPromised }
     if checked == 0 { return .notExercised }

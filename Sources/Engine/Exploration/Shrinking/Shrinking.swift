@@ -3,22 +3,22 @@
 /// Changes are tried in the order of their passes, a few at once; of those that succeed together the
 /// first counts, so the result does not depend on how many are tried at once. At the end no single change of any pass
 /// succeeds: the result is minimal in the sense of Zeller and Hildebrandt 2002.
-public struct Shrinking<Subject: Sendable> {
+package struct Shrinking<Subject: Sendable> {
   /// A change; nil where it does not apply any more.
-  public typealias Change = @Sendable (Subject) -> Subject?
+  package typealias Change = @Sendable (Subject) -> Subject?
 
   /// The smallest so far that shows what it has to.
-  public private(set) var best: Subject
+  package private(set) var best: Subject
   /// How many changes were tried.
-  public private(set) var attempts = 0
+  package private(set) var attempts = 0
   /// Whether every change was tried on the result.
-  public private(set) var isMinimal = false
+  package private(set) var isMinimal = false
 
   /// How many changes are tried at once.
   private let width: Int
 
   /// Begins with something that shows what it has to show.
-  public init(_ subject: Subject, tryingAtOnce width: Int) {
+  package init(_ subject: Subject, tryingAtOnce width: Int) {
     precondition(width > 0, "at least one change is tried at a time")
     best = subject
     self.width = width
@@ -27,7 +27,7 @@ public struct Shrinking<Subject: Sendable> {
   /// Tries the changes of all passes again and again, until none succeeds or it is enough.
   ///
   /// `successes` says of a few subjects which of them still show it.
-  public mutating func run<Failure>(
+  package mutating func run<Failure>(
     _ passes: [(Subject) -> [Change]], isEnough: (Shrinking) -> Bool,
     successes: ([Subject]) throws(Failure) -> [Bool]
   ) throws(Failure) {

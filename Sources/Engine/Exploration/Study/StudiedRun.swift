@@ -1,5 +1,5 @@
 public import Determinism
-public import ProtocolKit
+package import ProtocolKit
 public import Simulation
 
 /// A run in somebody's hands: it stands at one of its events, goes on or back, and can be changed.
@@ -16,7 +16,7 @@ public struct StudiedRun: Sendable {
   /// The last event, in words; nil at the beginning.
   public private(set) var event: TraceEvent?
   /// How the run ends, once it has been there.
-  public private(set) var ending: RunEnding?
+  package private(set) var ending: RunEnding?
 
   init(of experiment: SimulationExperiment, seed: UInt64) {
     (self.experiment, self.seed) = (experiment, seed)
@@ -98,7 +98,7 @@ public struct StudiedRun: Sendable {
   }
 
   /// The run up to here, judged as far as that is possible.
-  public func judged() -> RunRecord {
+  package func judged() -> RunRecord {
     let end = ending.flatMap { $0.event.number == present.eventCount ? $0 : nil }
     return experiment.judge(
       present, seed: seed, violation: end?.violation, isWhole: end != nil)
@@ -168,9 +168,9 @@ public struct StudiedRun: Sendable {
 }
 
 /// Where and how a run ends.
-public struct RunEnding: Sendable {
+package struct RunEnding: Sendable {
   /// The last event.
-  public let event: EventID
+  package let event: EventID
   /// The rule that broke, if one did.
-  public let violation: InvariantViolation?
+  package let violation: InvariantViolation?
 }

@@ -1,11 +1,11 @@
 import Determinism
-public import Exploration
+package import Exploration
 import ProtocolKit
 
 /// The reports of a campaign for machines: one record for each finding, one summary at the end.
-public enum CampaignReport {
+package enum CampaignReport {
   /// A finding as one record of a campaign's output.
-  public struct FindingRecord: Encodable {
+  package struct FindingRecord: Encodable {
     let kind = "finding"
     let signature: String
     let property: String
@@ -17,7 +17,7 @@ public enum CampaignReport {
     let replay: String
 
     /// Describes a group; `replay` is the command that repeats its example.
-    public init(_ group: CampaignResult.Group, replay: String) {
+    package init(_ group: CampaignResult.Group, replay: String) {
       signature = group.example.signature
       property = group.example.property
       violation = group.example.kind
@@ -30,7 +30,7 @@ public enum CampaignReport {
   }
 
   /// The last record of a campaign's output.
-  public struct Summary: Encodable {
+  package struct Summary: Encodable {
     struct Entry: Encodable {
       let signature: String
       let property: String
@@ -82,12 +82,12 @@ public enum CampaignReport {
     let longest_outage: CampaignReview.LongestOutage?
 
     /// Describes a campaign; `replay` gives the command that repeats a group's example.
-    public init(_ result: CampaignResult, replay: (CampaignResult.Group) -> String) {
+    package init(_ result: CampaignResult, replay: (CampaignResult.Group) -> String) {
       self.init(CampaignReview(result), replay: replay)
     }
 
     /// The same with the work that is missing, without which the verdict is not `valid`.
-    public init(_ review: CampaignReview, replay: (CampaignResult.Group) -> String) {
+    package init(_ review: CampaignReview, replay: (CampaignResult.Group) -> String) {
       let result = review.result
       verdict = review.isInconclusive && result.groups.isEmpty ? .unknown : result.verdict
       let roles = RoleFaultReport(result)

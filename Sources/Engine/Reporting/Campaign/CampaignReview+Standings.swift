@@ -1,27 +1,27 @@
 import Determinism
-public import Exploration
-public import ProtocolKit
+package import Exploration
+package import ProtocolKit
 import Terminal
 
 /// What a campaign shows besides findings, in the words and records that all reports share.
 extension CampaignReview {
   /// The standing of one property of one scenario.
-  public struct Property: Encodable {
+  package struct Property: Encodable {
     /// The scenario.
-    public let scenario: String
+    package let scenario: String
     /// The property.
-    public let name: String
+    package let name: String
     /// Held if some run exercised it and none violated it.
-    public let standing: Standing
+    package let standing: Standing
     /// The settings that waived it in some or all runs.
-    public let waivers: [String]
+    package let waivers: [String]
     /// How many runs had each standing.
     let runs: [String: Int]
     /// The setting that it rested on where it held, as a clause.
     var assumption: String?
 
     /// What the standing alone does not say; empty if nothing.
-    public var note: String {
+    package var note: String {
       let waived = runs[Standing.notPromised.rawValue] ?? 0
       let total = runs.values.reduce(0, +)
       let settings = waivers.joined(separator: "; ")
@@ -33,13 +33,13 @@ extension CampaignReview {
     }
 
     /// The standing with its note.
-    public var words: String { standing.words + (note.isEmpty ? "" : " (\(note))") }
+    package var words: String { standing.words + (note.isEmpty ? "" : " (\(note))") }
   }
 
   /// The runs of a scenario that lost, duplicated or reordered data as their settings allow, with the first of them.
-  public struct Loss: Encodable {
+  package struct Loss: Encodable {
     /// Which of the three it is.
-    public let kind: DataAnomaly
+    package let kind: DataAnomaly
     let scenario: String
     let runs: Int
     /// In how many of the runs each setting was a cause.
@@ -47,10 +47,10 @@ extension CampaignReview {
     let seed: String
     let details: [String]
     /// The command that repeats the first run.
-    public let replay: String
+    package let replay: String
 
     /// All of that in a sentence.
-    public var text: String {
+    package var text: String {
       let causes = settings.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
         .map { "\($0.key) in \(TextLayout.grouped($0.value))" }
       return "\(TextLayout.counted(runs, noun: "run")) of \(scenario) \(kind.participle) "
@@ -65,19 +65,19 @@ extension CampaignReview {
   }
 
   /// The longest time without service in any run.
-  public struct LongestOutage: Encodable {
+  package struct LongestOutage: Encodable {
     let scenario: String
     let virtual_ns: Int64
     let seed: String
     /// The command that repeats the run.
-    public let replay: String
+    package let replay: String
 
     /// Its length in a sentence.
-    public var text: String { "longest outage: \(Nanoseconds(virtual_ns).rounded)" }
+    package var text: String { "longest outage: \(Nanoseconds(virtual_ns).rounded)" }
   }
 
   /// Every property of every scenario.
-  public var properties: [Property] { result.judged.flatMap(properties) }
+  package var properties: [Property] { result.judged.flatMap(properties) }
 
   func properties(of judged: CampaignResult.Judged) -> [Property] {
     result.standings(of: judged).map { property in
@@ -95,7 +95,7 @@ extension CampaignReview {
   }
 
   /// How many properties have each standing, such as `9 held, 2 not promised`.
-  public var propertyCounts: String {
+  package var propertyCounts: String {
     let standings = properties.map(\.standing)
     let counts = Standing.allCases.filter(standings.contains).map { standing in
       "\(standings.count { $0 == standing }) \(standing.words)"
@@ -104,7 +104,7 @@ extension CampaignReview {
   }
 
   /// That some runs say nothing about standings, losses and outages; nil if all do.
-  public var untalliedNote: String? {
+  package var untalliedNote: String? {
     guard result.untalliedRuns > 0 else { return nil }
     return
       "standings, losses and outages of \(TextLayout.counted(result.untalliedRuns, noun: "run")) "
@@ -112,13 +112,13 @@ extension CampaignReview {
   }
 
   /// The permitted losses of acknowledged data, scenario by scenario.
-  public var losses: [Loss] { allowed(.loss) }
+  package var losses: [Loss] { allowed(.loss) }
 
   /// The permitted anomalies of all kinds, losses first.
-  public var allowedAnomalies: [Loss] { DataAnomaly.allCases.flatMap(allowed) }
+  package var allowedAnomalies: [Loss] { DataAnomaly.allCases.flatMap(allowed) }
 
   /// The permitted anomalies of a kind, scenario by scenario.
-  public func allowed(_ kind: DataAnomaly) -> [Loss] {
+  package func allowed(_ kind: DataAnomaly) -> [Loss] {
     result.judged.compactMap { judged in
       judged.tally?[kind].map { runs in
         let settings = (runs.settings ?? []).map { ($0.name, $0.count) }
@@ -141,7 +141,7 @@ extension CampaignReview {
   }
 
   /// The longest outage of all scenarios; nil if no run measured one.
-  public var longestOutage: LongestOutage? {
+  package var longestOutage: LongestOutage? {
     result.judged.compactMap(longestOutage).max { $0.virtual_ns < $1.virtual_ns }
   }
 

@@ -1,24 +1,24 @@
-public import Exploration
+package import Exploration
 package import ProtocolKit
 import Simulation
 import Terminal
 
 /// The result of a campaign with all else that decides its exit code, so that every report agrees with that.
-public struct CampaignReview {
+package struct CampaignReview {
   /// What the runs showed.
-  public private(set) var result: CampaignResult
+  package private(set) var result: CampaignResult
   /// What was checked beside the runs.
-  public var checks: [SideCheck] = []
+  package var checks: [SideCheck] = []
   /// Work that is missing from the result, such as a part or the rest of an interrupted campaign.
-  public var omissions: [String] = []
+  package var omissions: [String] = []
   /// Whether it is one part of several: what it has not reached, another may have.
-  public var isPart = false
+  package var isPart = false
   /// The signatures of the findings that an earlier campaign knew, if there is one to compare with.
-  public var baseline: [String]?
+  package var baseline: [String]?
   /// Whether findings of the baseline fail the campaign too.
-  public var failsOnKnown = true
+  package var failsOnKnown = true
   /// The command that repeats the run of a scenario and a seed.
-  public var replayOfRun: (String, UInt64) -> String = { "\($0)@\(RunReport.seedText($1))" }
+  package var replayOfRun: (String, UInt64) -> String = { "\($0)@\(RunReport.seedText($1))" }
   /// The command that repeats the example of a finding, if that can say more than `replayOfRun`.
   package var replayOfFinding: ((CampaignResult.Group) -> String)?
   /// Whether the tests were also run once without Orrery.
@@ -28,7 +28,7 @@ public struct CampaignReview {
   /// The scenarios whose seeds do not repeat their runs, for which `replayOfRun` gives a shell comment.
   package var unreplayableScenarios: [String] = []
   /// A path as the root of the repository sees it.
-  public var repositoryPath: (String) -> String = { $0 }
+  package var repositoryPath: (String) -> String = { $0 }
   /// The products' words for the keys of each scenario that states its settings under their names.
   package var productNames: [String: ProductNames] = [:]
   package var coverage: CoverageReport?
@@ -44,12 +44,12 @@ public struct CampaignReview {
   package var processorMilliseconds: Int?
 
   /// Creates the review of a whole campaign without a baseline.
-  public init(_ result: CampaignResult, besides checks: [SideCheck] = []) {
+  package init(_ result: CampaignResult, besides checks: [SideCheck] = []) {
     (self.result, self.checks) = (result, checks)
   }
 
   /// Why the campaign cannot vouch for what it did not find.
-  public var gaps: [String] {
+  package var gaps: [String] {
     let unknown = result.unknown
     let runs = TextLayout.counted(unknown.count, noun: "run")
     let own =
@@ -84,13 +84,13 @@ public struct CampaignReview {
   /// Whether it found nothing and has gaps, or missed an expected finding.
   ///
   /// A finding ends runs early, which explains most gaps. A known finding does not excuse faults that no test met.
-  public var isInconclusive: Bool {
+  package var isInconclusive: Bool {
     (result.groups.isEmpty && !gaps.isEmpty) || !overdueFindings.isEmpty
       || !isPart && !result.bypassedFaults.isEmpty && result.groups.allSatisfy(isTolerated)
   }
 
   /// How much was found in how many runs, and what keeps that from being a pass.
-  public var headline: String { headlineClauses.joined(separator: ", ") }
+  package var headline: String { headlineClauses.joined(separator: ", ") }
 
   /// The clauses of the headline, between which a line may be broken.
   package var headlineClauses: [String] {

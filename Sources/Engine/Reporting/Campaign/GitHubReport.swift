@@ -1,22 +1,22 @@
-public import Exploration
+package import Exploration
 import ProtocolKit
 import Terminal
 
 /// What a campaign found as GitHub Actions shows it: remarks beside a change, and a summary of the job.
-public struct GitHubReport {
+package struct GitHubReport {
   /// GitHub shows ten remarks of each level for a step and hides the others.
   private static let mostAnnotations = 10
   /// A longer summary than a mebibyte is thrown away whole.
   private static let mostBytes = 900_000
 
   /// Workflow commands, one a line, at most ten errors and ten warnings.
-  public let annotations: [String]
+  package let annotations: [String]
   /// The summary as Markdown, below 900 kB.
-  public let summary: String
+  package let summary: String
 
   /// Writes both; `replay` is the command that repeats the example of a group, `file` where its scenario
   /// lies.
-  public init(
+  package init(
     _ result: CampaignResult, besides checks: [SideCheck] = [],
     replay: (CampaignResult.Group) -> String,
     file: (CampaignResult.Group) -> String? = { _ in nil }
@@ -25,7 +25,7 @@ public struct GitHubReport {
   }
 
   /// The same with known findings as warnings, and an inconclusive campaign as an error.
-  public init(
+  package init(
     _ review: CampaignReview, replay: (CampaignResult.Group) -> String,
     file: (CampaignResult.Group) -> String?
   ) {

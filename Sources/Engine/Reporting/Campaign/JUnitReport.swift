@@ -1,16 +1,16 @@
-public import Exploration
+package import Exploration
 import ProtocolKit
 
 /// What a campaign found in the form that most engines for continuous integration show: JUnit's XML.
 ///
 /// Each scenario is a suite and each property a case, which passes only if the property held. Each kind of
 /// other check, such as capsules, is a suite of its own. An inconclusive campaign is an error.
-public struct JUnitReport {
+package struct JUnitReport {
   /// The XML document.
-  public let text: String
+  package let text: String
 
   /// Writes the report; `replay` is the command that repeats the example of a group.
-  public init(
+  package init(
     _ result: CampaignResult, besides checks: [SideCheck] = [],
     replay: (CampaignResult.Group) -> String
   ) {
@@ -18,7 +18,7 @@ public struct JUnitReport {
   }
 
   /// The same with known findings as skipped cases, and with the work that is missing.
-  public init(_ review: CampaignReview, replay: (CampaignResult.Group) -> String) {
+  package init(_ review: CampaignReview, replay: (CampaignResult.Group) -> String) {
     let suites =
       Self.completeness(of: review)
       + Set(review.checks.map(\.kind)).sorted().map { kind in

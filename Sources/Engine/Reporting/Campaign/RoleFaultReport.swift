@@ -1,9 +1,9 @@
-public import Exploration
+package import Exploration
 import OrreryBase
 import Terminal
 
 /// Which faults hit which roles, and which never can, in the words and records that all reports share.
-public struct RoleFaultReport {
+package struct RoleFaultReport {
   /// Roles that some kinds of random fault can never hit, for one reason.
   package struct Exemption: Encodable, Hashable, Sendable {
     let scenario: String
@@ -25,7 +25,7 @@ public struct RoleFaultReport {
   }
 
   /// Describes a campaign, as far as its runs have recorded it.
-  public init(_ result: CampaignResult) {
+  package init(_ result: CampaignResult) {
     self.init(
       result.judged.compactMap { judged in
         guard let reach = judged.reach, let hits = judged.tally?.faultsByRole else { return nil }
@@ -69,7 +69,7 @@ public struct RoleFaultReport {
   }
 
   /// A line for each role, such as `server: crash 12, pause 3`; none if no fault is about nodes.
-  public var hitLines: [String] {
+  package var hitLines: [String] {
     guard !hits.isEmpty || !exemptions.isEmpty else { return [] }
     return roles.map { role in
       let own = hits.filter { $0.role == role }.map {
@@ -88,7 +88,7 @@ public struct RoleFaultReport {
   }
 
   /// A sentence for each exemption.
-  public var exemptionLines: [String] {
+  package var exemptionLines: [String] {
     exemptions.map {
       (isOfSeveralScenarios ? "\($0.scenario): " : "")
         + "\($0.faults.joined(separator: ", ")) can never hit \($0.roles.joined(separator: ", ")); "

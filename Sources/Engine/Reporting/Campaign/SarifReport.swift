@@ -1,11 +1,11 @@
 import Determinism
-public import Exploration
+package import Exploration
 import ProtocolKit
 
 /// What a campaign found in SARIF 2.1.0, which code-scanning services show beside the code.
 ///
 /// Each property is a rule and each signature a result, at the beginning of the scenario's file.
-public struct SarifReport: Encodable {
+package struct SarifReport: Encodable {
   /// A text by itself, as the format has it.
   struct Text: Encodable { let text: String }
 
@@ -80,7 +80,7 @@ public struct SarifReport: Encodable {
 
   /// Describes a campaign; `replay` is the command that repeats the example of a group, `file` where its
   /// scenario lies, seen from the root of the repository.
-  public init(
+  package init(
     _ result: CampaignResult, besides checks: [SideCheck] = [],
     replay: (CampaignResult.Group) -> String,
     file: (CampaignResult.Group) -> String?
@@ -89,7 +89,7 @@ public struct SarifReport: Encodable {
   }
 
   /// The same with known findings as warnings, and with the work that is missing.
-  public init(
+  package init(
     _ review: CampaignReview, replay: (CampaignResult.Group) -> String,
     file: (CampaignResult.Group) -> String?
   ) {
@@ -162,7 +162,7 @@ public struct SarifReport: Encodable {
   }
 
   /// Writes the document with its schema.
-  public func encode(to encoder: any Encoder) throws {
+  package func encode(to encoder: any Encoder) throws {
     var container = encoder.container(keyedBy: CodingKeys.self)
     try container.encode("https://json.schemastore.org/sarif-2.1.0.json", forKey: .schema)
     try container.encode(version, forKey: .version)

@@ -1,14 +1,14 @@
 import Exploration
 
 /// Something that a campaign has checked beside its runs: a capsule, or that runs repeat.
-public struct SideCheck {
+package struct SideCheck {
   let kind: String
   let path: String
   let failure: String?
   let replay: String
 
   /// Creates a check of some kind about a file; `replay` is the command that shows its failure, if any.
-  public init(_ kind: String, of path: String, failure: String?, replay: String) {
+  package init(_ kind: String, of path: String, failure: String?, replay: String) {
     (self.kind, self.path, self.failure, self.replay) = (kind, path, failure, replay)
   }
 }

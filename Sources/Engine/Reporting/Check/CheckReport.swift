@@ -1,20 +1,20 @@
-public import Exploration
-public import Checking
+package import Exploration
+package import Checking
 import Determinism
-public import Histories
+package import Histories
 
 /// The verdict on a history as machines read it.
-public struct CheckReport: Encodable, Sendable {
+package struct CheckReport: Encodable, Sendable {
   /// How many operations ended how.
-  public struct Counts: Encodable, Sendable {
+  package struct Counts: Encodable, Sendable {
     /// All operations.
-    public var total = 0
+    package var total = 0
     /// Operations that happened.
-    public var ok = 0
+    package var ok = 0
     /// Operations that certainly did not happen.
-    public var fail = 0
+    package var fail = 0
     /// Operations with an unknown fate.
-    public var info = 0
+    package var info = 0
 
     fileprivate mutating func count(_ operation: Operation) {
       total += 1
@@ -27,49 +27,49 @@ public struct CheckReport: Encodable, Sendable {
   }
 
   /// Why a history is invalid.
-  public struct ExplanationReport: Encodable, Sendable {
+  package struct ExplanationReport: Encodable, Sendable {
     /// The object at fault, where there are several.
-    public var key: String?
+    package var key: String?
     /// The first operation that no order allows.
-    public var operation: OperationReport
+    package var operation: OperationReport
     /// How many operations on the same object completed before it.
-    public var completed_before: Int
+    package var completed_before: Int
     /// The longest valid prefix: a legal order of the operations before it, by place in the history.
-    public var valid_prefix: [Int]
+    package var valid_prefix: [Int]
     /// The states in which the object can be before it.
-    public var possible_states: [String]
+    package var possible_states: [String]
     /// How many such states there are.
-    public var possible_state_count: Int
+    package var possible_state_count: Int
     /// A smallest part of the history that is invalid in the same way, if it was looked for.
-    public var minimal: [OperationReport]?
+    package var minimal: [OperationReport]?
     /// What a few operations contradict each other about, where a monitor found them.
-    public var conflict: AnomalyReport?
+    package var conflict: AnomalyReport?
   }
 
   /// A legal order of the operations on one object.
-  public struct OrderReport: Encodable, Sendable {
+  package struct OrderReport: Encodable, Sendable {
     /// The object, or null when all were judged together.
-    public var key: String?
+    package var key: String?
     /// Operations in the order in which they take effect, by place in the history.
-    public var order: [Int]
+    package var order: [Int]
     /// The first of them in words, for people.
-    public var beginning: [String]
+    package var beginning: [String]
 
     private enum CodingKeys: CodingKey { case key, order }
   }
 
   /// One thing that should not be in the history.
-  public struct AnomalyReport: Encodable, Sendable {
+  package struct AnomalyReport: Encodable, Sendable {
     /// Its name.
-    public var name: String
+    package var name: String
     /// The object at fault, where there are several.
-    public var key: String?
+    package var key: String?
     /// What happened, in a sentence.
-    public var text: String
+    package var text: String
     /// The operations that show it.
-    public var operations: [OperationReport]
+    package var operations: [OperationReport]
     /// The dependencies of its cycle, if it has one.
-    public var cycle: [CycleEdgeReport]?
+    package var cycle: [CycleEdgeReport]?
     /// The opening of `text` without the list of the cycle's edges, or nil if it lists none; JSON omits it.
     var gist: String?
 
@@ -77,48 +77,48 @@ public struct CheckReport: Encodable, Sendable {
   }
 
   /// Something counted or measured.
-  public struct FactReport: Encodable, Sendable {
+  package struct FactReport: Encodable, Sendable {
     /// What it is.
-    public var name: String
+    package var name: String
     /// The value as EDN writes it.
-    public var value: String
+    package var value: String
   }
 
   /// The version of this schema.
-  public let schema = "orrery/1"
+  package let schema = "orrery/1"
   /// The file by the name that the user gave it, to tell several apart.
-  public var file: String?
+  package var file: String?
   /// `valid`, `invalid` or `unknown`.
-  public let verdict: Outcome.Verdict
+  package let verdict: Outcome.Verdict
   /// The property that was examined.
-  public let checker: String
+  package let checker: String
   /// The model, for properties that need one.
-  public let model: String?
+  package let model: String?
   /// What the history holds.
-  public let operations: Counts
+  package let operations: Counts
   /// The proof of a valid history.
-  public let linearization: [OrderReport]?
+  package let linearization: [OrderReport]?
   /// The reason of an invalid one.
-  public let explanation: ExplanationReport?
+  package let explanation: ExplanationReport?
   /// What should not be there.
-  public let anomalies: [AnomalyReport]
+  package let anomalies: [AnomalyReport]
   /// How many more anomalies were counted than are listed, if any: checkers list the first of each kind.
-  public let unlisted_anomalies: Int?
+  package let unlisted_anomalies: Int?
   /// What was counted or measured.
-  public let facts: [FactReport]
+  package let facts: [FactReport]
   /// What would help to decide an undecided one, or may be wrong about an invalid one.
-  public let advice: String?
+  package let advice: String?
   /// What was assumed about the file.
-  public let notices: [String]
+  package let notices: [String]
   /// How many events belong to no client, such as those of a nemesis.
-  public let other_events: Int
+  package let other_events: Int
   /// The events of the nemesis, if there are any.
-  public let nemesis: [NemesisReport]?
+  package let nemesis: [NemesisReport]?
   /// Which isolation levels hold, if the history is one of transactions.
-  public let isolation: IsolationReport?
+  package let isolation: IsolationReport?
 
   /// Describes an assessment of a file's history.
-  public init(_ assessment: Assessment, of file: HistoryFile, checker: String, model: String?) {
+  package init(_ assessment: Assessment, of file: HistoryFile, checker: String, model: String?) {
     self.init(assessment, of: file, checker: checker, model: model, notices: [], triesHints: true)
   }
 

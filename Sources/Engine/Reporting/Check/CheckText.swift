@@ -3,7 +3,7 @@ import Exploration
 import Terminal
 
 /// The verdict on a history laid out for people, with the reason if it is wanted.
-public struct CheckText {
+package struct CheckText {
   private static let mostOperations = 12
 
   private let report: CheckReport
@@ -11,11 +11,11 @@ public struct CheckText {
   private let explained: Bool
   private let hint: String
   /// The lines, from the history's name on.
-  public private(set) var lines: [StyledLine] = []
+  package private(set) var lines: [StyledLine] = []
 
   /// Lays a report out; `title` is the history's file and what was assumed about it, `hint` says how to
   /// see the reason where it is not shown.
-  public init(
+  package init(
     _ report: CheckReport, title: String, width: Int, explained: Bool, hint: String = ""
   ) {
     (self.report, self.width) = (report, width)

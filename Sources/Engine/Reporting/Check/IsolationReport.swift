@@ -3,17 +3,17 @@ import Determinism
 import Histories
 
 /// Where a history stands among the isolation levels, as machines read it.
-public struct IsolationReport: Encodable, Sendable {
+package struct IsolationReport: Encodable, Sendable {
   /// The level that the verdict is about.
-  public let level: String
+  package let level: String
   /// Whether every level was examined, because none was asked for.
-  public let all_levels: Bool
+  package let all_levels: Bool
   /// The strongest of the examined levels that hold.
-  public let strongest: [String]
+  package let strongest: [String]
   /// The weakest levels that are known to be violated.
-  public let violated: [String]
+  package let violated: [String]
   /// The examined levels that were neither shown to hold nor refuted.
-  public let undecided: [String]
+  package let undecided: [String]
 
   init(_ summary: IsolationSummary) {
     (level, all_levels) = (summary.level, summary.isSurvey)
@@ -55,17 +55,17 @@ public struct IsolationReport: Encodable, Sendable {
 }
 
 /// One dependency of a cycle as machines read it.
-public struct CycleEdgeReport: Encodable, Sendable {
+package struct CycleEdgeReport: Encodable, Sendable {
   /// The transaction that must come first, by its place in the history.
-  public let from: Int
+  package let from: Int
   /// The transaction that must come second.
-  public let to: Int
+  package let to: Int
   /// `ww`, `wr`, `rw`, `process` or `realtime`.
-  public let kind: String
+  package let kind: String
   /// The key of a data dependency.
-  public let key: String?
+  package let key: String?
   /// The evidence; `T7` is the operation at position 7.
-  public let text: String
+  package let text: String
 
   init(_ edge: CycleEdge) {
     (from, to) = (edge.source.position, edge.target.position)

@@ -58,15 +58,15 @@ struct Narrator {
 }
 
 /// Where an event stands in its file, as machines read it.
-public struct PlaceReport: Encodable, Sendable {
+package struct PlaceReport: Encodable, Sendable {
   /// The place among the events of clients, from zero.
-  public var event: Int
+  package var event: Int
   /// The line, counted from one.
-  public var line: Int?
+  package var line: Int?
   /// The character within the line, counted from one.
-  public var column: Int?
+  package var column: Int?
   /// The event's own index.
-  public var index: Int64?
+  package var index: Int64?
   /// Nanoseconds since the start of the history.
-  public var time: UInt64?
+  package var time: UInt64?
 }

@@ -4,19 +4,19 @@ import Histories
 import Terminal
 
 /// An event of the nemesis as machines read it.
-public struct NemesisReport: Encodable, Sendable {
+package struct NemesisReport: Encodable, Sendable {
   private static let longestValue = 400
 
   /// What it did, such as `start-partition`.
-  public let function: String
+  package let function: String
   /// Its value as the file has it; a long one is cut.
-  public let value: String
+  package let value: String
   /// How many events of clients came before it.
-  public let event: Int
+  package let event: Int
   /// Nanoseconds since the start of the history.
-  public let time: UInt64?
+  package let time: UInt64?
   /// How many operations succeeded from it to the next event of the nemesis.
-  public let ok_until_next: Int
+  package let ok_until_next: Int
 
   /// Describes the nemesis of a file; nil if it has none.
   static func all(of file: HistoryFile) -> [NemesisReport]? {

@@ -1,29 +1,29 @@
 import Determinism
-public import Histories
+package import Histories
 import OrreryBase
 
 /// One operation as machines read it.
-public struct OperationReport: Encodable, Sendable {
+package struct OperationReport: Encodable, Sendable {
   /// The place of the operation in the history, from zero.
-  public var position: Int
+  package var position: Int
   /// The process that asked.
-  public var process: Int64
+  package var process: Int64
   /// The name of that process, if the file gives it one.
-  public var process_name: String?
+  package var process_name: String?
   /// What it asked for.
-  public var function: String
+  package var function: String
   /// The object.
-  public var key: String?
+  package var key: String?
   /// The arguments, and the result unless the operation did not happen or its outcome is unknown.
   private let values: (input: Value, output: Value?)
   /// The place of the invocation among the history's events, from zero.
-  public var invoked_at: Int
+  package var invoked_at: Int
   /// The place of the completion.
-  public var completed_at: Int?
+  package var completed_at: Int?
   /// Where the invocation stands in the file.
-  public var invoked: PlaceReport?
+  package var invoked: PlaceReport?
   /// Where the completion stands in the file.
-  public var completed: PlaceReport?
+  package var completed: PlaceReport?
 
   private enum CodingKeys: CodingKey {
     case position, process, process_name, function, key, input, output, invoked_at, completed_at
@@ -31,7 +31,7 @@ public struct OperationReport: Encodable, Sendable {
   }
 
   /// Describes an operation of a history.
-  public init(_ id: OperationID, in history: History) {
+  package init(_ id: OperationID, in history: History) {
     let operation = history.operations[id.position]
     position = id.position
     process = operation.invocation.process.number
@@ -45,7 +45,7 @@ public struct OperationReport: Encodable, Sendable {
   }
 
   /// Writes arguments and result as EDN has them, whole: machines do not mind long ones.
-  public func encode(to encoder: any Encoder) throws {
+  package func encode(to encoder: any Encoder) throws {
     var container = encoder.container(keyedBy: CodingKeys.self)
     try container.encode(position, forKey: .position)
     try container.encode(process, forKey: .process)
@@ -64,7 +64,7 @@ public struct OperationReport: Encodable, Sendable {
   var isCompleted: Bool { values.output != nil }
 
   /// The operation in words; long values are cut to what a person reads.
-  public var text: String {
+  package var text: String {
     let target = key.map { " of key \($0)" } ?? ""
     let (input, output) = values
     let argument = input == .none ? "" : " \(input.excerpt)"
@@ -84,7 +84,7 @@ public struct OperationReport: Encodable, Sendable {
   }
 
   /// Where the operation stands in its file, in words.
-  public var placeText: String {
+  package var placeText: String {
     let end = completed ?? invoked
     guard let invoked, let end, let line = invoked.line, let lastLine = end.line else {
       let index = Self.span(invoked?.index, to: end?.index)

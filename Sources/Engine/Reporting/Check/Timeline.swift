@@ -1,7 +1,7 @@
 /// Operations as bars under each other, from invocation to completion, in plain characters.
 ///
 /// Only the order of events is to scale: each invocation and completion takes one step.
-public struct Timeline {
+package struct Timeline {
   private static let mostOperations = 24
   private static let widestLabel = 40
   private static let widestStep = 6
@@ -11,14 +11,14 @@ public struct Timeline {
   private let width: Int
 
   /// Creates a timeline of operations, one of which may be to blame, for lines of a width.
-  public init(_ operations: [OperationReport], blamed: Int? = nil, width: Int) {
+  package init(_ operations: [OperationReport], blamed: Int? = nil, width: Int) {
     self.operations = operations.sorted { $0.invoked_at < $1.invoked_at }
     self.blamed = blamed
     self.width = width
   }
 
   /// The lines, the earliest invocation first; only the last operations if there are many.
-  public var lines: [String] {
+  package var lines: [String] {
     let shown = operations.suffix(Self.mostOperations)
     let omitted = operations.count - shown.count
     let labels = shown.map { String($0.text.prefix(Self.widestLabel)) }

@@ -1,17 +1,17 @@
 import Determinism
-public import Exploration
+package import Exploration
 import Terminal
 
 /// What a campaign found as one page for a browser, with a command to copy for everything that was found.
-public struct CampaignPage {
+package struct CampaignPage {
   /// The run that shows a finding, with its story.
-  public struct Example: Sendable {
+  package struct Example: Sendable {
     fileprivate let signature: String
     fileprivate let headline: String
     fileprivate let html: String
 
     /// Draws the story of a recorded run; `report` is the command that makes the page of that run.
-    public init(_ story: Story, of record: RunRecord, signature: String, report: String) {
+    package init(_ story: Story, of record: RunRecord, signature: String, report: String) {
       self.init(story, of: record, downtimes: nil, signature: signature, report: report)
     }
 
@@ -34,25 +34,25 @@ public struct CampaignPage {
   }
 
   /// The page.
-  public let html: String
+  package let html: String
 
   /// Makes the page; `command` is the one that made the campaign, `replay` the one that repeats the example
   /// of a group.
-  public init(
+  package init(
     _ result: CampaignResult, command: String, replay: (CampaignResult.Group) -> String
   ) {
     self.init(CampaignReview(result), command: command, replay: replay)
   }
 
   /// The same with what is known from a baseline, and with the work that is missing.
-  public init(
+  package init(
     _ review: CampaignReview, command: String, replay: (CampaignResult.Group) -> String
   ) {
     self.init(review, command: command, examples: [], replay: replay)
   }
 
   /// The same with the stories of some findings.
-  public init(
+  package init(
     _ review: CampaignReview, command: String, examples: [Example],
     replay: (CampaignResult.Group) -> String
   ) {
@@ -197,7 +197,7 @@ public struct CampaignPage {
 
 extension CampaignResult {
   /// How much was found in how many runs.
-  public var headline: String {
+  package var headline: String {
     let found = groups.count
     let head = found == 0 ? "no failures" : TextLayout.counted(found, noun: "distinct failure")
     return "\(head) in \(TextLayout.counted(runs, noun: "run"))"

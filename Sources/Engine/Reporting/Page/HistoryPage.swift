@@ -1,18 +1,18 @@
 import Determinism
 import Exploration
 import Terminal
-public import Checking
-public import Histories
+package import Checking
+package import Histories
 
 /// The verdict on a history as one page for a browser: what is wrong with it, and the operations that show it.
-public struct HistoryPage {
+package struct HistoryPage {
   /// The page.
-  public let html: String
+  package let html: String
 
   private static let mostCharts = 12
 
   /// Makes the page; `text` is the verdict as people read it in a terminal, `command` the one that gives it.
-  public init(
+  package init(
     _ report: CheckReport, after assessment: Assessment, of history: History, text: CheckText,
     command: String
   ) {

@@ -1,18 +1,18 @@
 import Determinism
-public import Exploration
+package import Exploration
 import Terminal
 
 /// A run as one page for a browser: the verdict, its story as a diagram, every event and the state of the nodes.
 ///
 /// The page needs no other file and no network, can be read without its script, and is the same bytes for the
 /// same run. Whatever a protocol says is text in it, never markup.
-public struct RunPage {
+package struct RunPage {
   /// The page.
-  public let html: String
+  package let html: String
 
   /// Makes the page of a run whose events were recorded; `replay` is the command that repeats it, `diary`
   /// the states of its nodes.
-  public init(_ record: RunRecord, story: Story?, diary: StateDiary? = nil, replay: String) {
+  package init(_ record: RunRecord, story: Story?, diary: StateDiary? = nil, replay: String) {
     self.init(record, story: story, diary: diary, log: nil, replay: replay)
   }
 

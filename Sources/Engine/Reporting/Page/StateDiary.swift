@@ -1,10 +1,10 @@
 import Determinism
-public import Exploration
+package import Exploration
 import ProtocolKit
 import Simulation
 
 /// The states of a run's nodes, for a page to show event by event.
-public struct StateDiary: Sendable {
+package struct StateDiary: Sendable {
   /// How many events in a row are kept: looking into a machine takes longer than its work.
   private static let eventsByView: Int = 10_000
   private static let eventsByReflection: Int = 3_000
@@ -15,7 +15,7 @@ public struct StateDiary: Sendable {
   private let events: ChunkedLog<TraceEvent>
 
   /// Prepares to go through a recorded run again.
-  public init(of run: StudiedRun, recorded record: RunRecord) {
+  package init(of run: StudiedRun, recorded record: RunRecord) {
     var run = run
     run.go(to: EventID.genesis)
     (beginning, events) = (run.world, record.recorder.events)

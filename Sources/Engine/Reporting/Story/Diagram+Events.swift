@@ -1,10 +1,10 @@
 import Determinism
-public import ProtocolKit
-public import Simulation
+package import ProtocolKit
+package import Simulation
 
 extension Diagram {
   /// Draws events one by one as they happened, and below them the messages that travel.
-  public init(
+  package init(
     of events: [TraceEvent], travelling messages: [MessageUnderWay] = [], among nodes: [NodeID]
   ) {
     let drawn = messages.filter { nodes.contains($0.sender) && nodes.contains($0.id.recipient) }
@@ -25,7 +25,7 @@ extension Diagram {
   }
 
   /// The picture in characters; a sentence instead where it would be too narrow to read.
-  public func lines(width: Int, mostForEach lines: Int = 3) -> [String] {
+  package func lines(width: Int, mostForEach lines: Int = 3) -> [String] {
     DiagramText(self, width: width, mostLines: lines).lines
   }
 }

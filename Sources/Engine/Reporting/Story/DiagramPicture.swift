@@ -1,7 +1,7 @@
 import Terminal
 
 /// Draws a space-time diagram as SVG: a lane for each node, time runs downwards, what is said stands to the right.
-public struct DiagramPicture {
+package struct DiagramPicture {
   private static let lanePitch = 92
   private static let firstLane = 100
   private static let lineHeight = 17
@@ -13,7 +13,7 @@ public struct DiagramPicture {
   private let words: [[String]]
 
   /// Creates the picture.
-  public init(_ diagram: Diagram) {
+  package init(_ diagram: Diagram) {
     self.diagram = diagram
     words = diagram.rows.map { TextLayout.wrap(Self.text(of: $0), width: Self.wordsWidth) }
     baselines = words.reduce(into: [62]) { places, lines in
@@ -29,7 +29,7 @@ public struct DiagramPicture {
   }
 
   /// The picture, which looks the same on light and dark pages.
-  public var svg: String {
+  package var svg: String {
     let right = Self.firstLane + Self.lanePitch * (diagram.lanes.count - 1) + 40
     let (width, height) = (right + Self.wordsWidth * 7 + 20, (baselines.last ?? 0) + 8)
     let rows = diagram.rows.indices.map { draw(row: $0, right: right) }

@@ -2,25 +2,25 @@
 ///
 /// Built from the record alone: events with their causes, what the protocol told, what clients saw,
 /// the certificate of the checker and the faults. It knows nothing of any protocol.
-public struct Story: Codable, Hashable, Sendable {
+package struct Story: Codable, Hashable, Sendable {
   /// An operation as its client saw it.
-  public struct Observation: Codable, Hashable, Sendable {
+  package struct Observation: Codable, Hashable, Sendable {
     /// The client.
-    public var node: String
+    package var node: String
     /// What it asked for.
-    public var text: String
+    package var text: String
     /// When it asked, in nanoseconds.
-    public var asked_ns: UInt64
+    package var asked_ns: UInt64
     /// When it got an answer, if it did.
-    public var answered_ns: UInt64?
+    package var answered_ns: UInt64?
     /// The answer, or that there was none.
-    public var answer: String
+    package var answer: String
     /// Whether no order of the operations allows this answer.
-    public var is_impossible: Bool
+    package var is_impossible: Bool
     /// The request in words, where `text` has nested or long EDN; otherwise null.
-    public var readable_text: String?
+    package var readable_text: String?
     /// The answer in words, where `answer` has nested or long EDN; otherwise null.
-    public var readable_answer: String?
+    package var readable_answer: String?
 
     /// What people are shown of the request.
     var request: String { readable_text ?? text }
@@ -29,33 +29,33 @@ public struct Story: Codable, Hashable, Sendable {
   }
 
   /// The nodes of one role.
-  public struct Role: Codable, Hashable, Sendable {
+  package struct Role: Codable, Hashable, Sendable {
     /// The name that the scenario has for it.
-    public var name: String
+    package var name: String
     /// Its nodes, in order.
-    public var nodes: [String]
+    package var nodes: [String]
   }
 
   /// Why a transaction must come before the next one of a cycle.
-  public struct Dependency: Codable, Hashable, Sendable {
+  package struct Dependency: Codable, Hashable, Sendable {
     /// The name of the transaction, such as `T7`.
-    public var transaction: String
+    package var transaction: String
     /// Its place in `clients`.
-    public var client: Int
+    package var client: Int
     /// `ww`, `wr`, `rw`, `process` or `realtime`.
-    public var kind: String
+    package var kind: String
     /// The evidence.
-    public var text: String
+    package var text: String
   }
 
   /// Something that happened, in a sentence.
-  public struct Step: Codable, Hashable, Sendable {
+  package struct Step: Codable, Hashable, Sendable {
     /// When, in nanoseconds.
-    public var ns: UInt64
+    package var ns: UInt64
     /// The number of the event.
-    public var event: UInt64
+    package var event: UInt64
     /// What happened.
-    public var text: String
+    package var text: String
 
     package init(ns: UInt64, event: UInt64, text: String) {
       (self.ns, self.event, self.text) = (ns, event, text)
@@ -63,31 +63,31 @@ public struct Story: Codable, Hashable, Sendable {
   }
 
   /// A fault that plays a part.
-  public struct FaultLine: Codable, Hashable, Sendable {
+  package struct FaultLine: Codable, Hashable, Sendable {
     /// Its name in this story, such as `F1`.
-    public var name: String
+    package var name: String
     /// What it is.
-    public var text: String
+    package var text: String
     /// When it began, in nanoseconds.
-    public var begins_ns: UInt64
+    package var begins_ns: UInt64
     /// When it ended.
-    public var ends_ns: UInt64
+    package var ends_ns: UInt64
     /// Its place in the fault plan.
-    public var entry: Int
+    package var entry: Int
   }
 
   /// The fault that decided a run of real servers.
-  public struct Cause: Codable, Hashable, Sendable {
+  package struct Cause: Codable, Hashable, Sendable {
     /// Its name in this story; null if no fault is suspected.
-    public var fault: String?
+    package var fault: String?
     /// Whether reruns have shown that it is needed; otherwise it is only suspected.
-    public var is_needed: Bool
+    package var is_needed: Bool
     /// How many reruns have checked it, apart from an ablation.
-    public var reruns: Int
+    package var reruns: Int
     /// The verdict in sentences, with the number of faults that the story leaves out.
-    public var text: String
+    package var text: String
     /// The stalls of threads that are needed or suspected; null if they were not looked at.
-    public var stalls: [String]?
+    package var stalls: [String]?
 
     package init(fault: String?, is_needed: Bool, reruns: Int, text: String) {
       (self.fault, self.is_needed, self.reruns, self.text) = (fault, is_needed, reruns, text)
@@ -95,43 +95,43 @@ public struct Story: Codable, Hashable, Sendable {
   }
 
   /// A fact from the traffic, files or threads of real servers that leads from the fault to the failure.
-  public struct Link: Codable, Hashable, Sendable {
+  package struct Link: Codable, Hashable, Sendable {
     /// The fact, in sentences.
-    public var text: String
+    package var text: String
     /// The requests or file operations that show it, in order.
-    public var events: [Step]
+    package var events: [Step]
 
     package init(text: String, events: [Step]) { (self.text, self.events) = (text, events) }
   }
 
   /// What is wrong, in one sentence.
-  public var headline: String
+  package var headline: String
   /// The violated property.
-  public var property: String
+  package var property: String
   /// The object that the operations are about, if they are about one.
-  public var key: String?
+  package var key: String?
   /// What clients saw, in the order of asking; empty if the violation is not about clients.
-  public var clients: [Observation]
+  package var clients: [Observation]
   /// What happened, in order.
-  public var happened: [Step]
+  package var happened: [Step]
   /// Why it is wrong, in sentences.
-  public var why: [String]
+  package var why: [String]
   /// Which troubles made the difference; null if that was not tested.
-  public var needed: Needed?
+  package var needed: Needed?
   /// The faults that play a part.
-  public var faults: [FaultLine]
+  package var faults: [FaultLine]
   /// The events as a picture: who sent what to whom, and when.
-  public var diagram: Diagram
+  package var diagram: Diagram
   /// Whether the causes go further back than the story does.
-  public var is_cut: Bool
+  package var is_cut: Bool
   /// The roles of the run's nodes; null in older results.
-  public var roles: [Role]?
+  package var roles: [Role]?
   /// The dependency cycle that shows an isolation anomaly, in order; otherwise null.
-  public var cycle: [Dependency]?
+  package var cycle: [Dependency]?
   /// The deciding fault; null except for real servers with faults or stalls.
-  public var cause: Cause?
+  package var cause: Cause?
   /// How the fault led to the failure; null except for real servers.
-  public var mechanism: [Link]?
+  package var mechanism: [Link]?
 
   package init(
     headline: String, property: String, key: String? = nil, clients: [Observation],
@@ -148,7 +148,7 @@ public struct Story: Codable, Hashable, Sendable {
 
 extension Story {
   /// The story as records for other programs: the section, a time in nanoseconds or nothing, a text.
-  public var records: [[String]] {
+  package var records: [[String]] {
     var records = [["headline", "", headline]]
     records += clients.map { seen in
       let mark = seen.is_impossible ? " (impossible)" : ""

@@ -1,6 +1,6 @@
 import Checking
-public import Determinism
-public import Exploration
+package import Determinism
+package import Exploration
 package import Histories
 import ProtocolKit
 import Simulation
@@ -10,7 +10,7 @@ extension Story {
   ///
   /// `ablation` tests which troubles made the difference since an instant; nil leaves that open.
   /// Returns nil if nothing is violated.
-  public init?(
+  package init?(
     _ record: RunRecord, ablation: (_ since: Instant) -> Ablation? = { _ in nil }
   ) {
     guard let finding = record.outcome.finding, record.evidence != nil,

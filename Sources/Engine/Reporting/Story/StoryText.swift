@@ -2,7 +2,7 @@ import Determinism
 import Terminal
 
 /// Lays a story out for people: sections of plain lines, no wider than asked for.
-public struct StoryText {
+package struct StoryText {
   let story: Story
   let width: Int
   private let hasDiagram: Bool
@@ -16,7 +16,7 @@ public struct StoryText {
   private static let stallTitle: String = "DECIDING STALL"
 
   /// Prepares the layout of a story.
-  public init(_ story: Story, width: Int, hasDiagram: Bool = true, isASCII: Bool = false) {
+  package init(_ story: Story, width: Int, hasDiagram: Bool = true, isASCII: Bool = false) {
     self.story = story
     self.width = max(Self.leastWidth, width)
     self.hasDiagram = hasDiagram
@@ -24,7 +24,7 @@ public struct StoryText {
   }
 
   /// The lines from the headline to the legend of the picture.
-  public var lines: [StyledLine] {
+  package var lines: [StyledLine] {
     joined(
       [
         headline, roles, cycle, clients, cause(titled: Self.faultTitle), happened, mechanism, why,

@@ -1,5 +1,5 @@
 import Determinism
-public import Exploration
+package import Exploration
 import Histories
 import ProtocolKit
 import Simulation
@@ -8,11 +8,11 @@ import Simulation
 ///
 /// From each of some events on, futures of the run are tried in which all chance is drawn anew; then
 /// the same ones in which that event does not happen.
-public struct TurningPoints: Encodable, Hashable, Sendable {
+package struct TurningPoints: Encodable, Hashable, Sendable {
   /// An event of the run, and how many futures show the violation from there on.
-  public struct Moment: Encodable, Hashable, Sendable {
+  package struct Moment: Encodable, Hashable, Sendable {
     /// What can be missing from a run.
-    public enum Kind: String, Encodable, Hashable, Sendable {
+    package enum Kind: String, Encodable, Hashable, Sendable {
       /// A client asks for something; without it, it never asks again.
       case operation
       /// A message arrives; without it, it is lost.
@@ -26,19 +26,19 @@ public struct TurningPoints: Encodable, Hashable, Sendable {
     }
 
     /// What kind of event it is.
-    public let kind: Kind
+    package let kind: Kind
     /// When it happened, in nanoseconds.
-    public let ns: UInt64
+    package let ns: UInt64
     /// The number of the event.
-    public let event: UInt64
+    package let event: UInt64
     /// What happened, in a sentence; empty if it only shows how things stood.
-    public let text: String
+    package let text: String
     /// How many futures show the violation.
-    public fileprivate(set) var with = 0
+    package fileprivate(set) var with = 0
     /// How many show it if the event does not happen; null if that was not tried.
-    public fileprivate(set) var without: Int?
+    package fileprivate(set) var without: Int?
     /// What the event does for the violation; null if that was not tried.
-    public fileprivate(set) var role: Ablation.Role?
+    package fileprivate(set) var role: Ablation.Role?
   }
 
   /// How many moments show how things stood before anything led to the violation.
@@ -46,15 +46,15 @@ public struct TurningPoints: Encodable, Hashable, Sendable {
 
   let kind = "why"
   /// The run.
-  public let run: String
+  package let run: String
   /// What is wrong, in one sentence.
-  public let headline: String
+  package let headline: String
   /// The violated property.
-  public let property: String
+  package let property: String
   /// How many futures were tried each time.
-  public let tries: Int
+  package let tries: Int
   /// The moments, in order.
-  public private(set) var moments: [Moment]
+  package private(set) var moments: [Moment]
   /// The finding that the futures are to show.
   private let finding: Finding
   /// What comes about later than this is another violation.
@@ -67,7 +67,7 @@ public struct TurningPoints: Encodable, Hashable, Sendable {
   /// Chooses the moments of a run that violates a property and was recorded event by event.
   ///
   /// Nothing is tried yet. Nil if nothing is violated.
-  public init?(_ record: RunRecord, named run: String, tries: Int) {
+  package init?(_ record: RunRecord, named run: String, tries: Int) {
     guard let finding = record.outcome.finding,
       let teller = StoryTeller(record, ablation: { _ in nil }), let first = teller.past.first
     else { return nil }
@@ -93,7 +93,7 @@ public struct TurningPoints: Encodable, Hashable, Sendable {
   }
 
   /// What has to be asked about the run, in the order of the moments.
-  public var questions: [Question] {
+  package var questions: [Question] {
     moments.flatMap { moment in
       (moment.text.isEmpty || moment.kind == .other ? [false] : [false, true]).map { isSkipped in
         let turn = Turn(
@@ -104,7 +104,7 @@ public struct TurningPoints: Encodable, Hashable, Sendable {
   }
 
   /// Takes in how many futures show the violation, as the answer to a question.
-  public mutating func note(_ count: Int, for question: Question) {
+  package mutating func note(_ count: Int, for question: Question) {
     guard case .futures(let turn, _) = question.matter,
       let place = moments.firstIndex(where: { $0.event == turn.event.number })
     else { return }
@@ -117,12 +117,12 @@ public struct TurningPoints: Encodable, Hashable, Sendable {
   /// The first moment from which on every future shows the violation; nil if it was open to the end.
   ///
   /// The last moment does not count: it is the violation.
-  public var inevitable: Moment? {
+  package var inevitable: Moment? {
     moments.dropLast().reversed().prefix { $0.with == tries }.last
   }
 
   /// Writes when it became inevitable as well.
-  public func encode(to encoder: any Encoder) throws {
+  package func encode(to encoder: any Encoder) throws {
     var container = encoder.container(keyedBy: CodingKeys.self)
     try container.encode(kind, forKey: .kind)
     try container.encode(run, forKey: .run)

@@ -2,7 +2,7 @@ import Exploration
 import Terminal
 
 /// Shows what a violation turned on, and how likely it was at each moment of its run.
-public struct TurningPointsText {
+package struct TurningPointsText {
   /// Of events that made no difference, more than these are only counted.
   private static let mostNeedless = 5
   /// The columns of the curve, one for each two and a half hundredths.
@@ -12,13 +12,13 @@ public struct TurningPointsText {
   private let width: Int
 
   /// Prepares the layout.
-  public init(_ points: TurningPoints, width: Int) {
+  package init(_ points: TurningPoints, width: Int) {
     self.points = points
     self.width = max(60, width)
   }
 
   /// The lines from the headline to the moment from which on it was inevitable.
-  public var lines: [String] {
+  package var lines: [String] {
     let sections = [TextLayout.wrap(points.headline, width: width), events, curve]
     return sections.joined(separator: [""]).map(\.onOneLine)
   }
@@ -99,7 +99,7 @@ public struct TurningPointsText {
   }
 
   /// The same curve as a picture.
-  public var chart: LineChart {
+  package var chart: LineChart {
     let line = points.moments.map { moment in
       let interval = Interval(of: moment.with, in: points.tries)
       return LineChart.Series.Point(

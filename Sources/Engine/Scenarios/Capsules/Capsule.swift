@@ -94,12 +94,12 @@ public struct Capsule: Hashable, Sendable {
 
 extension ScenarioDraft {
   /// The text of a capsule: this scenario, and what its run shows.
-  public func text(with capsule: Capsule) -> String {
+  package func text(with capsule: Capsule) -> String {
     ScenarioDraft(document.setting(Capsule.key, to: capsule.section)).text
   }
 
   /// The text of a scenario of which campaigns are expected to find that it violates a property.
-  public func text(expecting property: String) -> String {
+  package func text(expecting property: String) -> String {
     let names = JSON5Value(made: .array([JSON5Value(made: .string(property))]))
     return ScenarioDraft(document.setting("expect", to: .object(of: [("finding", names)]))).text
   }

@@ -7,10 +7,10 @@ import Text
 /// scenario is read.
 extension ScenarioDraft {
   /// A change; nil where it does not apply any more, or makes nothing smaller.
-  public typealias Change = @Sendable (ScenarioDraft) -> ScenarioDraft?
+  package typealias Change = @Sendable (ScenarioDraft) -> ScenarioDraft?
 
   /// What is judged at all: one property takes less time than all, and a run may end once it is broken.
-  public func judgingOnly(_ property: String) -> [Change] {
+  package func judgingOnly(_ property: String) -> [Change] {
     let none = JSON5Value(made: .array([]))
     let one = JSON5Value(made: .array([JSON5Value(made: .string(property))]))
     let rules = JSON5Value(
@@ -25,7 +25,7 @@ extension ScenarioDraft {
   }
 
   /// Leaves out faults: half of them, quarters, and at last each by itself.
-  public var withoutFaults: [Change] {
+  package var withoutFaults: [Change] {
     guard case .array(let faults) = document[Self.script]?.kind else { return [] }
     var changes: [Change] = []
     var size = faults.count
@@ -44,14 +44,14 @@ extension ScenarioDraft {
   ///
   /// Known bugs and the settings of system and clients stay: a promise may rest on any of them, even on one
   /// that changes nothing in this run because the bug ignores it.
-  public var withoutMembers: [Change] {
+  package var withoutMembers: [Change] {
     document.paths.reversed().filter { path in
       !Self.kept.contains(path[0]) && Int(path[path.count - 1]) == nil && !mayCarryPromise(path)
     }.map { path in { draft in draft.changing(path) { _ in nil } } }
   }
 
   /// Lowers whole numbers other than the system's options: to one, by half, by one.
-  public var withLowerNumbers: [Change] {
+  package var withLowerNumbers: [Change] {
     document.paths.filter { !Self.kept.contains($0[0]) }.flatMap { path -> [Change] in
       guard case .integer(let number) = document[path]?.kind, number > 1,
         !Self.isOption(path), !path.starts(with: ["clients", Self.skippedFaultsKey])
@@ -68,7 +68,7 @@ extension ScenarioDraft {
   }
 
   /// Shortens the times of faults and phases: to nothing, to a tenth, to half.
-  public var withShorterTimes: [Change] {
+  package var withShorterTimes: [Change] {
     document.paths.filter(mayBeShorter).flatMap { path -> [Change] in
       [.max, 10, 2].map { divisor in
         { draft in draft.changing(path) { $0.changingTime { $0 / divisor } } }
@@ -77,7 +77,7 @@ extension ScenarioDraft {
   }
 
   /// Rounds times down, which makes them shorter to read.
-  public var withRoundTimes: [Change] {
+  package var withRoundTimes: [Change] {
     document.paths.filter(mayBeShorter).flatMap { path -> [Change] in
       [10_000_000, 1_000_000, 10_000, 1_000].map { unit in
         { draft in draft.changing(path) { $0.changingTime { $0 / unit * unit } } }

@@ -1,12 +1,12 @@
 import Determinism
 import ProtocolKit
-public import Simulation
-public import Text
+package import Simulation
+package import Text
 
 /// A scenario as a document that can be changed and written down.
-public struct ScenarioDraft: Hashable, Sendable {
+package struct ScenarioDraft: Hashable, Sendable {
   /// The text of the file.
-  public let text: String
+  package let text: String
   let document: JSON5Value
 
   init(_ document: JSON5Value) {
@@ -15,7 +15,7 @@ public struct ScenarioDraft: Hashable, Sendable {
   }
 
   /// The text of the same scenario with runs that end after so many events, if not before.
-  public func text(endingAfter events: UInt64) -> String {
+  package func text(endingAfter events: UInt64) -> String {
     let limits = document[["limits"]] ?? .object(of: [])
     var most = Int128(events)
     if case .integer(let own) = limits[["events"]]?.kind { most = min(own, most) }
@@ -25,7 +25,7 @@ public struct ScenarioDraft: Hashable, Sendable {
   }
 
   /// The same scenario with other things done by hand.
-  public func changing(interventions: [Intervention]) -> ScenarioDraft {
+  package func changing(interventions: [Intervention]) -> ScenarioDraft {
     let others = document.removing([InterventionSection.key])
     guard !interventions.isEmpty else { return ScenarioDraft(others) }
     let list = JSON5Value(made: .array(interventions.map { JSON5Value($0) }))
@@ -33,15 +33,15 @@ public struct ScenarioDraft: Hashable, Sendable {
   }
 
   /// All that it says about its world, one line for each value and for each fault.
-  public var settings: [String] { document.removing(["name", "summary"]).settings(below: []) }
+  package var settings: [String] { document.removing(["name", "summary"]).settings(below: []) }
 
   /// Drafts are equal if their texts are.
-  public static func == (left: ScenarioDraft, right: ScenarioDraft) -> Bool {
+  package static func == (left: ScenarioDraft, right: ScenarioDraft) -> Bool {
     left.text == right.text
   }
 
   /// Hashes the text.
-  public func hash(into hasher: inout Hasher) { hasher.combine(text) }
+  package func hash(into hasher: inout Hasher) { hasher.combine(text) }
 }
 
 extension Scenario {
@@ -50,7 +50,7 @@ extension Scenario {
   /// What varies from seed to seed is fixed, and the faults that the seed draws stand in the script. The
   /// run of that seed is the same, event by event. Axes and expectations are left out.
   /// The faults of an adaptive nemesis are known only from the run, so those stay as written.
-  public func draft(for seed: UInt64) throws(ScenarioError) -> ScenarioDraft {
+  package func draft(for seed: UInt64) throws(ScenarioError) -> ScenarioDraft {
     try draft(for: seed, placed: nil)
   }
 

@@ -1,15 +1,15 @@
 import Simulation
-public import Text
+package import Text
 
 /// The version of the format of scenarios and capsules, which their key `orrery` states.
-public enum ScenarioFormat {
+package enum ScenarioFormat {
   /// The version that this code reads and writes.
-  public static let version = 1
+  package static let version = 1
 
   static let key = "orrery"
 
   /// Refuses a file of a later version, and nothing else: any other error is the decoder's.
-  public static func refuseLaterVersion(of source: SourceText) throws(ScenarioError) {
+  package static func refuseLaterVersion(of source: SourceText) throws(ScenarioError) {
     guard let document = try? JSON5Parser.parse(source) else { return }
     try refuseLaterVersion(of: document, in: source)
   }

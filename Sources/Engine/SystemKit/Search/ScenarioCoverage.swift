@@ -1,22 +1,22 @@
 import Determinism
-public import Scenarios
+package import Scenarios
 import Simulation
-public import Text
+package import Text
 
 /// What a system offers and none of its clean scenarios draws: workloads, option values and faults.
-public struct ScenarioCoverage: Sendable {
+package struct ScenarioCoverage: Sendable {
   /// What no scenario draws, such as `clients.retry=never`, `system.options.lease` or `faults.wipe`.
-  public private(set) var gaps: [String] = []
+  package private(set) var gaps: [String] = []
   /// Values that the system refuses in every one of the scenarios; they are no gaps.
-  public private(set) var refused: [String] = []
+  package private(set) var refused: [String] = []
   /// How many workloads, option values, numeric options and faults are drawn.
-  public private(set) var drawn: Int = 0
+  package private(set) var drawn: Int = 0
 
   /// A scenario with one of its variations fixed, and the options whose extremes its seeds draw.
   private typealias Variant = (scenario: Scenario, extremes: [OptionLeaf])
 
   /// Examines the clean scenarios of a system.
-  public init(of system: System, in scenarios: [Scenario]) throws(ScenarioError) {
+  package init(of system: System, in scenarios: [Scenario]) throws(ScenarioError) {
     var variants: [Variant] = []
     for scenario in scenarios {
       // Only a scenario that can run may be probed.

@@ -1,5 +1,5 @@
 public import ProtocolKit
-public import Text
+package import Text
 
 /// A workload that scenarios can ask for by name.
 public protocol ReadableWorkload: ValidatedConfiguration {
@@ -14,7 +14,7 @@ public protocol ReadableWorkload: ValidatedConfiguration {
 
 extension ReadableWorkload {
   /// Reads the section about clients.
-  public init(_ clients: StrictValue) throws(ScenarioError) {
+  package init(_ clients: StrictValue) throws(ScenarioError) {
     self = try clients.object { (section) throws(ScenarioError) in
       _ = try section.required("workload").choice(of: "workload", among: [Self.name])
       var workload = Self()

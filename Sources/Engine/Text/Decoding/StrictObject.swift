@@ -2,7 +2,7 @@
 ///
 /// Ask for every key with `required` or `optional`; the code that hands out the object then calls
 /// `finish`, which rejects the rest. The keys asked for are, by that, the keys allowed.
-public struct StrictObject: Sendable {
+package struct StrictObject: Sendable {
   private let members: [JSON5Member]
   private let span: SourceSpan
   private let source: SourceText
@@ -19,10 +19,10 @@ public struct StrictObject: Sendable {
   }
 
   /// The keys that the file gives, in its order, for objects whose keys are free.
-  public var keys: [String] { members.map(\.key) }
+  package var keys: [String] { members.map(\.key) }
 
   /// The value of a key that may be absent.
-  public mutating func optional(_ key: String) -> StrictValue? {
+  package mutating func optional(_ key: String) -> StrictValue? {
     asked.append(key)
     return members.first { $0.key == key }.map { StrictValue($0.value, label: key, in: source) }
   }
@@ -40,12 +40,12 @@ public struct StrictObject: Sendable {
   }
 
   /// The value of a key that must be present.
-  public mutating func required(_ key: String) throws(ScenarioError) -> StrictValue {
+  package mutating func required(_ key: String) throws(ScenarioError) -> StrictValue {
     try required(key, example: nil)
   }
 
   /// The same, with an example of the value for the error's hint.
-  public mutating func required(
+  package mutating func required(
     _ key: String, example: String?
   ) throws(ScenarioError) -> StrictValue {
     if let value = optional(key) { return value }
@@ -95,12 +95,12 @@ public struct StrictObject: Sendable {
   }
 
   /// An error about the object as a whole, placed at its opening brace.
-  public func failure(_ message: String, hint: String? = nil) -> ScenarioError {
+  package func failure(_ message: String, hint: String? = nil) -> ScenarioError {
     ScenarioError(in: source, at: span, message, hint: hint)
   }
 
   /// Rejects the first key that was not asked for.
-  public func finish() throws(ScenarioError) {
+  package func finish() throws(ScenarioError) {
     guard let stranger = members.first(where: { !asked.contains($0.key) }) else { return }
     // An override may well mean a key that the file has.
     let isOverride: Bool = stranger.keySpan.origin != nil

@@ -9,7 +9,7 @@ public struct StrictValue: Sendable {
   private let source: SourceText
 
   /// Wraps a value of a file; the label is what messages call it, such as `a scenario`.
-  public init(_ value: JSON5Value, label: String, in source: SourceText) {
+  package init(_ value: JSON5Value, label: String, in source: SourceText) {
     self.value = value
     self.label = label
     self.source = source
@@ -69,7 +69,7 @@ public struct StrictValue: Sendable {
   }
 
   /// An object, decoded by asking for its keys; keys not asked for are errors.
-  public func object<Result>(
+  package func object<Result>(
     _ decode: (inout StrictObject) throws(ScenarioError) -> Result
   ) throws(ScenarioError) -> Result {
     var object = try peek()
@@ -85,7 +85,7 @@ public struct StrictValue: Sendable {
   }
 
   /// An object for a look at some keys; the others are left to the code that decodes it whole.
-  public func peek() throws(ScenarioError) -> StrictObject {
+  package func peek() throws(ScenarioError) -> StrictObject {
     guard case .object(let members) = value.kind else {
       throw mismatch("an object", form: .object([]))
     }

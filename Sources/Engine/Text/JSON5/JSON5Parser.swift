@@ -2,16 +2,16 @@
 ///
 /// The grammar is that of https://spec.json5.org. Nesting is bounded, so no input can overflow
 /// the stack.
-public struct JSON5Parser {
+package struct JSON5Parser {
   /// How many lists and objects may lie inside each other.
-  public static let maximumDepth = 64
+  package static let maximumDepth = 64
 
   var scanner: JSON5Scanner
   /// The errors that were read past; nil if the first one ends the parse.
   private var tolerated: [ScenarioError]?
 
   /// Reads a whole document.
-  public static func parse(_ source: SourceText) throws(ScenarioError) -> JSON5Value {
+  package static func parse(_ source: SourceText) throws(ScenarioError) -> JSON5Value {
     var parser = JSON5Parser(scanner: JSON5Scanner(source))
     return try parser.document()
   }

@@ -25,7 +25,7 @@ public struct JSON5Value: Equatable, Sendable {
   public let span: SourceSpan
 
   /// Creates a value found at a span.
-  public init(_ kind: Kind, at span: SourceSpan) {
+  package init(_ kind: Kind, at span: SourceSpan) {
     self.kind = kind
     self.span = span
   }
@@ -49,13 +49,13 @@ public struct JSON5Member: Equatable, Sendable {
   public let key: String
 
   /// The characters of the key.
-  public let keySpan: SourceSpan
+  package let keySpan: SourceSpan
 
   /// The value after the colon.
   public let value: JSON5Value
 
   /// Creates a member from its key and value.
-  public init(key: String, keySpan: SourceSpan, value: JSON5Value) {
+  package init(key: String, keySpan: SourceSpan, value: JSON5Value) {
     self.key = key
     self.keySpan = keySpan
     self.value = value

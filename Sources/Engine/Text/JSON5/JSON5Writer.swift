@@ -2,11 +2,11 @@ import OrreryBase
 
 /// Writes JSON5 as a person would: what fits on a line stands on one, anything longer one member a
 /// line.
-public enum JSON5Writer {
+package enum JSON5Writer {
   private static var width: Int { 100 }
 
   /// The text of a document, each of its members on a line of its own; ends in a line break.
-  public static func text(of document: JSON5Value) -> String {
+  package static func text(of document: JSON5Value) -> String {
     broken(document, indent: 0) + "\n"
   }
 
@@ -35,7 +35,7 @@ public enum JSON5Writer {
   }
 
   /// The text of a value on one line.
-  public static func line(_ value: JSON5Value) -> String {
+  package static func line(_ value: JSON5Value) -> String {
     switch value.kind {
     case .null: "null"
     case .boolean(let flag): "\(flag)"

@@ -44,7 +44,7 @@ public struct ScenarioError: Error, Equatable, Sendable {
   }
 
   /// Creates an error about a span of a source text.
-  public init(
+  package init(
     in source: SourceText, at span: SourceSpan, _ message: String, hint: String? = nil,
     allowedKeys: [String] = []
   ) {

@@ -29,7 +29,7 @@ public struct SourceSpan: Hashable, Sendable {
   package private(set) var origin: SourceText?
 
   /// Creates a span of a number of characters.
-  public init(start: SourcePosition, width: Int) {
+  package init(start: SourcePosition, width: Int) {
     self.start = start
     self.width = max(1, width)
   }

@@ -1,20 +1,20 @@
 import Determinism
-public import Exploration
+package import Exploration
 import OrreryServers
 import ProtocolKit
 import Simulation
 
 /// What the nodes of a recorded run wrote to stderr, and the messages, with their virtual times.
-public struct MaelstromLog: Sendable {
+package struct MaelstromLog: Sendable {
   private let record: RunRecord
 
   /// Reads a run that was recorded with its events.
-  public init(_ record: RunRecord) {
+  package init(_ record: RunRecord) {
     self.record = record
   }
 
   /// The stderr of each node, each line behind its time.
-  public var standardErrors: [(node: String, text: String)] {
+  package var standardErrors: [(node: String, text: String)] {
     var texts = SortedMap<NodeID, String>()
     for event in record.recorder.events {
       let start = "\(event.node)\(StandardErrorLog.label)".utf8.count
@@ -26,7 +26,7 @@ public struct MaelstromLog: Sendable {
   }
 
   /// The chosen kinds of lines, in the order of the run.
-  public func lines(ofStandardError: Bool, sends: Bool, receipts: Bool) -> [String] {
+  package func lines(ofStandardError: Bool, sends: Bool, receipts: Bool) -> [String] {
     let events = record.recorder.events
     var lines: [(event: UInt64, text: String)] = []
     for event in events where ofStandardError || sends || receipts {

@@ -1,13 +1,13 @@
 import Checking
 import Determinism
-public import Exploration
+package import Exploration
 import Histories
 import OrreryDrivers
 import PropertyCheckers
 import ProtocolKit
 
 /// The figures that Maelstrom reports about a run; scripts rely on the encoded names.
-public struct MaelstromResults: Encodable, Sendable {
+package struct MaelstromResults: Encodable, Sendable {
   /// How many messages were sent.
   struct Messages: Encodable {
     let all: Int
@@ -39,7 +39,7 @@ public struct MaelstromResults: Encodable, Sendable {
   let elements: Elements?
 
   /// Takes the figures of a run of the protocol `maelstrom`.
-  public init(_ record: RunRecord, isReplayable: Bool) {
+  package init(_ record: RunRecord, isReplayable: Bool) {
     replayable = isReplayable
     let total = { (name: String) in record.metrics.first { $0.name == name }?.total ?? 0 }
     let (all, servers) = (total(Figures.allMessages), total(Figures.serverMessages))
@@ -52,7 +52,7 @@ public struct MaelstromResults: Encodable, Sendable {
   }
 
   /// Those that a run's metrics lack, as labelled lists for people.
-  public var figures: [(label: String, items: [String])] {
+  package var figures: [(label: String, items: [String])] {
     let counts = [
       "\(messages.all) in all", "\(messages.clients) of clients", "\(messages.servers) of servers",
     ]

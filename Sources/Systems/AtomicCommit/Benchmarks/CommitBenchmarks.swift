@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// Transactions over several participants with faults and all rules, which is what speed matters for.
-public enum CommitBenchmarks {
+package enum CommitBenchmarks {
   /// What speed is measured by.
-  public static let all = [
+  package static let all = [
     System.twoPhaseCommit.benchmark(
       "commit-swarm", of: "a coordinator, 3 participants, 4 clients", bar: 0.02,
       system: """

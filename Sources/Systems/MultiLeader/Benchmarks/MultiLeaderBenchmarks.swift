@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// Several leaders with everything on, which is what speed matters for.
-public enum MultiLeaderBenchmarks {
+package enum MultiLeaderBenchmarks {
   /// What speed is measured by.
-  public static let all = [
+  package static let all = [
     System.multiLeader.benchmark(
       "multi-leader-swarm", of: "3 leaders, 2 followers, 4 clients", bar: 0.021, seeds: 40,
       system: """

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// Transactions over several shards with faults and all rules, which is what speed matters for.
-public enum PercolatorBenchmarks {
+package enum PercolatorBenchmarks {
   /// What speed is measured by.
-  public static let all = [
+  package static let all = [
     System.percolator.benchmark(
       "percolator-swarm", of: "an oracle, 3 shards, 2 coordinators, 4 clients", bar: 0.024,
       system: """

@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// A replicated database with faults and all rules, which is what speed matters for.
-public enum ReplicationBenchmarks {
+package enum ReplicationBenchmarks {
   /// What speed is measured by.
-  public static let all = [
+  package static let all = [
     System.replication.benchmark(
       "replication-swarm", of: "3 replicas, 3 coordinators, 4 clients", bar: 0.024,
       system: """

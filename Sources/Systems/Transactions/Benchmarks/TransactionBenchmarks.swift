@@ -1,9 +1,9 @@
-public import SystemKit
+package import SystemKit
 
 /// List-append under SSI, with faults, all invariants and the strict serializability check.
-public enum TransactionBenchmarks {
+package enum TransactionBenchmarks {
   /// What speed is measured by.
-  public static let all: [Benchmark] = [
+  package static let all: [Benchmark] = [
     System.transactions.benchmark(
       "transactions-swarm", of: "a server under SSI, 4 list-append clients", bar: 0.017,
       system: "roles: { server: 1 }", clients: "workload: \"list-append\", count: 4")
