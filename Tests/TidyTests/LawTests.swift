@@ -27,6 +27,12 @@ struct LawTests {
     #expect(Laws.bannedWords(in: innocent).isEmpty)
   }
 
+  @Test func `copies of the base module's helpers are found`() {
+    #expect(Laws.ownBasics(in: #"path.lastIndex(of: "/")"#).count == 1)
+    #expect(Laws.ownBasics(in: "if a { low = middle + 1 } else { high = middle }").count == 1)
+    #expect(Laws.ownBasics(in: #"path.split(separator: "/").first"#).isEmpty)
+  }
+
   @Test func `imports beyond the permitted are found`() {
     let text: SwiftCode = """
       public import Determinism

@@ -84,6 +84,18 @@ enum Laws {
     return pieces.filter { code.contains($0.0) }.map { "has \($0): use \($1)" }
   }
 
+  /// What a text writes itself although the base module has it.
+  static func ownBasics(in text: String) -> [String] {
+    let basics = [
+      ("lastIndex(of: \"/\")", "parentFolder"), ("split(separator: \"/\").last", "fileName"),
+      ("else { high = middle }", "partitioningIndex"),
+      ("else { low = middle + 1 }", "partitioningIndex"),
+      ("if !$0.contains($1) { $0.append($1) }", "withoutRepeats"),
+      ("replacing(\"'\", with: #", "shellQuoted"),
+    ]
+    return basics.filter { text.contains($0.0) }.map { "has \($0): use \($1)" }
+  }
+
   /// The words for things that the field calls by another name.
   static func privateWords(in code: SwiftCode) -> [String] {
     let words = ["Yardstick", "Companion", "FaultCast", "Desk", "Wish"]

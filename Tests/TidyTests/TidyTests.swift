@@ -197,6 +197,12 @@ struct TidyTests {
     }
   }
 
+  @Test func `what the base module has is written once`() {
+    for file in Repository.sources where file.module != "OrreryBase" {
+      expectNone(Laws.ownBasics(in: file.text), file)
+    }
+  }
+
   @Test func `things have the names of the field`() {
     for file in Repository.sources { expectNone(Laws.privateWords(in: file.code), file) }
   }
@@ -236,7 +242,7 @@ struct CompletenessTests {
   }
 
   @Test func `protocols see the kit, and the protocols that they build on`() {
-    let kit: Set<String> = ["ProtocolKit", "Determinism", "Workloads"]
+    let kit: Set<String> = ["ProtocolKit", "Determinism", "Workloads", "OrreryBase"]
     let protocols = Repository.sources.filter { $0.isOfFamily && $0.path.contains("/Protocol/") }
     #expect(protocols.count > 30)
     let graph = PackageGraph(manifest: Repository.file("Package.swift")?.text ?? "")

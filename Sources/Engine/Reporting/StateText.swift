@@ -1,3 +1,4 @@
+import OrreryBase
 package import ProtocolKit
 package import Simulation
 import Terminal
@@ -46,9 +47,7 @@ package struct StateText {
   private func table(of nodes: [Node], values: (StateView) -> [StateView.Fact]) -> [String] {
     let present = nodes.map { $0.view.map(values) ?? [("role", "down")] }
     let earlier = nodes.map { $0.before.map(values) }
-    let names = present.joined().map(\.name).reduce(into: [String]()) {
-      if !$0.contains($1) { $0.append($1) }
-    }
+    let names = present.joined().map(\.name).withoutRepeats
     let columns = nodes.indices.map { place in
       let cells = names.map { name in
         let value = present[place].first { $0.name == name }?.value

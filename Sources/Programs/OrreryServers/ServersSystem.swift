@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryBase
 import OrreryDrivers
 package import OrreryImages
 import ProtocolKit
@@ -29,10 +30,7 @@ extension Scenario {
     try refuseNames(beyond: options)
     // A change of members is permitted once, for all nodes.
     let others: [[String]] = operatorCommands.filter { !options.actions.map(\.words).contains($0) }
-    let commands: [[String]] = (options.commands + others).reduce(
-      into: []) {
-        if !$0.contains($1) { $0.append($1) }
-      }
+    let commands: [[String]] = (options.commands + others).withoutRepeats
     var programs = ExternalPrograms(
       commands: commands, nodes: options.plan.names, folder: options.plan.folder,
       transcribe: ProgramTranscript.of, realTimeReason: nil)

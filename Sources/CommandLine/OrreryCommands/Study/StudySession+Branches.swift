@@ -1,4 +1,5 @@
 import Exploration
+import OrreryBase
 import ProtocolKit
 import Simulation
 import Terminal
@@ -94,9 +95,7 @@ extension StudySession {
           [("status", isUp[0] ? "up" : "down")], [("status", isUp[1] ? "up" : "down")]
         )
       }
-      let names: [String] = (own + others).map(\.name).reduce(into: []) {
-        if !$0.contains($1) { $0.append($1) }
-      }
+      let names: [String] = (own + others).map(\.name).withoutRepeats
       return names.compactMap { name in
         let values: [String] = [own, others].map { $0.first { $0.name == name }?.value ?? "-" }
         guard values[0] != values[1] else { return nil }

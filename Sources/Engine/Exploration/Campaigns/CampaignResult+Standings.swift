@@ -1,3 +1,5 @@
+import OrreryBase
+
 extension CampaignResult {
   /// What a campaign shows about one property of one scenario.
   package struct PropertyStanding: Hashable, Sendable {
@@ -22,7 +24,7 @@ extension CampaignResult {
   /// The standing of each property of a scenario, in alphabetical order.
   package func standings(of judged: Judged) -> [PropertyStanding] {
     let broken = groups.filter { $0.scenario == judged.scenario }.map(\.example.property)
-    let names = broken.reduce(into: judged.properties) { if !$0.contains($1) { $0.append($1) } }
+    let names = (judged.properties + broken).withoutRepeats
     let isTallied = untalliedRuns == 0
     return names.sorted().map { name in
       let tally = judged.tally?.properties.first { $0.name == name } ?? PropertyTally(name: name)

@@ -1,5 +1,6 @@
 import Determinism
 package import Exploration
+import OrreryBase
 import ProtocolKit
 
 /// What a campaign found in SARIF 2.1.0, which code-scanning services show beside the code.
@@ -94,9 +95,7 @@ package struct SarifReport: Encodable {
     file: (CampaignResult.Group) -> String?
   ) {
     let alerts = Alert.all(of: review, replay: replay, file: file)
-    let names = alerts.map(\.rule).reduce(into: [String]()) {
-      if !$0.contains($1) { $0.append($1) }
-    }
+    let names = alerts.map(\.rule).withoutRepeats
     runs = [
       Run(
         tool: Tool(driver: Driver(name: "orrery", rules: names.map(Self.rule))),

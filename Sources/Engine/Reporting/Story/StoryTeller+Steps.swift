@@ -218,9 +218,7 @@ extension StoryTeller {
     for loss in lost where !reasons.contains(reason(of: loss)) { reasons.append(reason(of: loss)) }
     return reasons.map { reason in
       let alike = lost.filter { self.reason(of: $0) == reason }
-      let names = alike.map(\.to.description).reduce(into: [String]()) {
-        if !$0.contains($1) { $0.append($1) }
-      }
+      let names = alike.map(\.to.description).withoutRepeats
       let messages = Set(alike.map { StoryWords.brief($0.message) })
       let what = messages.count == 1 ? "Its \"\(messages.joined())\"" : "What it sends"
       return "\(what) to \(Sentence.list(names)) is \(reason)."

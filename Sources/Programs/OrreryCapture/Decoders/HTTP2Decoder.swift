@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// Decodes HTTP/2 and gRPC into the method and path or the status, and the start of the body.
 ///
 /// Adjacent frames of one stream form one message, but each gRPC message of a streaming call stands alone.
@@ -67,7 +69,7 @@ struct HTTP2Decoder: WireDecoder {
       guard isGRPC else { return HTTPDecoder.methods[operation] ?? .unknown }
       guard !operation.hasPrefix("/grpc.health.") else { return .upkeep }
       return RequestMeaning(
-        UnknownProtocol.effect(ofName: operation.split(separator: "/").last ?? ""))
+        UnknownProtocol.effect(ofName: operation.fileName[...]))
     }
   }
 

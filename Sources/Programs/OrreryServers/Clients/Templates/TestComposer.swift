@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 import Simulation
 import Supervisor
@@ -104,9 +105,7 @@ final class TestComposer {
     if let stray = found.first(where: { $0.node.program.image == nil }) {
       doubt("\(stray.path) did not run on \(stray.node.id), which has no image")
     }
-    let names: [String] = all.filter(\.kind.runsInChaos).map(\.file.template).reduce(into: []) {
-      if !$0.contains($1) { $0.append($1) }
-    }
+    let names: [String] = all.filter(\.kind.runsInChaos).map(\.file.template).withoutRepeats
     guard let name = one(of: names) else {
       return cluster.verdicts.fail(
         .starts, "has no test template", at: client,

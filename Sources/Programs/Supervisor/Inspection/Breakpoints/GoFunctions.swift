@@ -105,7 +105,7 @@ struct GoFunctions {
     let path: String = file.text(at: paths &+ field(list &+ 4 * firstValue(at: record &+ 16)))
     guard path.hasSuffix(".go") else { return nil }
     let plain: Substring = name.prefix { $0 != "[" && $0 != "(" }
-    let last: Substring = plain[(plain.lastIndex(of: "/") ?? plain.startIndex)...]
+    let last: Substring = plain.dropFirst(plain.parentFolder?.count ?? 0)
     let package: Substring = plain[..<(last.firstIndex(of: ".") ?? plain.startIndex)]
     let isOwn: Bool = !package.isEmpty && !Self.standard.contains(package.prefix { $0 != "/" })
     return CodeFunction(
