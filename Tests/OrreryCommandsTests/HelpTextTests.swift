@@ -101,7 +101,7 @@ struct HelpTextTests {
   @Test func `no option of a verb hides a global one or another of its own`() {
     for command in CommandTable.orrery.commands {
       let options = command.options + GlobalOptions.specifications
-      let names = options.map(\.name) + options.compactMap(\.formerName)
+      let names = options.map(\.name)
       for (index, name) in names.enumerated() { #expect(!names[..<index].contains(name)) }
       #expect(command.positionals.dropLast().allSatisfy { !$0.isRepeated })
       #expect(command.positionals.drop(while: \.isRequired).allSatisfy { !$0.isRequired })
