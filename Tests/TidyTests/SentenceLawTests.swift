@@ -28,6 +28,8 @@ struct SentenceLawTests {
     let tokens = code.tokens.filter { $0 != "?" }
     return tokens.indices.dropFirst().compactMap { index in
       guard searches.contains(tokens[index]), tokens[index - 1] == "." else { return nil }
+      // `kind.has(.endsProcesses)` asks a kind of fault for a trait.
+      guard !tokens[index...].starts(with: ["has", "(", "."]) else { return nil }
       var receiver = tokens[..<(index - 1)]
       if receiver.suffix(2) == [".", "utf8"] { receiver.removeLast(2) }
       let sentence = sentences.first { receiver.suffix($0.count) == $0[...] }
@@ -39,6 +41,7 @@ struct SentenceLawTests {
     let code: SwiftCode = """
       finding?.kind.hasSuffix("hung") || detail.utf8.contains(name) || anomaly.text.split(at: 1)
       kinds.contains(kind) && line.text.hasPrefix("ok") && finding.kind == other.kind
+      fault.kind.has(.endsProcesses)
       """
     #expect(
       Self.searches(in: code) == [".kind.hasSuffix", "detail.contains", "anomaly.text.split"])

@@ -87,14 +87,14 @@ import Testing
         "  needed       F3 fault 3: reproduced in 5 of 6 reruns with it, 0 without",
         "  contributes  F0 fault 0: reproduced in 5 of 6 reruns with it, 2 without",
       ])
-    story.needed?.alone[3].text = "F3 " + String(repeating: "very ", count: 30) + "long"
+    story.needed?.decided[0].text = "F3 " + String(repeating: "very ", count: 30) + "long"
     let words = StoryText(story, width: 60).lines.flatMap { $0.text.split(separator: " ") }
     #expect(words.count { $0 == "very" } == 30 && words.contains("long:"))
   }
 
   @Test func `what was not tested is not claimed`() {
     var story = story
-    story.needed?.alone = []
+    story.needed?.decided = []
     let none = StoryText(story, width: 80).lines.map(\.text)
     #expect(none.contains("  No fault could be blamed."))
     story.needed = nil

@@ -16,6 +16,9 @@ package enum MachinePath {
     return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
   }
 
+  /// For the modules that may not import the platform.
+  package static func isFolder(_ path: String) -> Bool { UserPath.isFolder(path) }
+
   /// Makes a path absolute without resolving symbolic links, since a virtual environment's Python finds its packages by
   /// the name that it was given.
   package static func absolute(_ path: String) -> String {

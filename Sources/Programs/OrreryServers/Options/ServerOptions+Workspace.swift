@@ -1,5 +1,4 @@
 import OrreryLinux
-import OrreryPlatform
 import ProtocolKit
 import Simulation
 import Supervisor
@@ -32,7 +31,7 @@ extension ServerOptions {
     guard case var program = programs[role], program.image == nil else {
       throw value.failure("an image has no workspace", hint: "use files and workdir")
     }
-    guard UserPath.isFolder(path) else {
+    guard MachinePath.isFolder(path) else {
       throw value.failure("there is no folder \(path)", hint: "it is sought in \(plan.folder)")
     }
     guard NodeLayout.canShow(path) else {
@@ -49,7 +48,7 @@ extension ServerOptions {
     let state: StateFolder = StateFolder(of: path)
     let isElsewhere: Bool =
       program.serverWorkspace == nil && !state.isUsual
-      && UserPath.isFolder("\(state.real)/\(StateFolder.tests)")
+      && MachinePath.isFolder("\(state.real)/\(StateFolder.tests)")
     for node in cluster.roles[role].nodes {
       plan.layouts[node.denseIndex].workspace = path
       plan.layouts[node.denseIndex].stateFolder = isElsewhere ? state.real : nil

@@ -1,5 +1,4 @@
 import Determinism
-import OrreryBase
 import ProtocolKit
 
 /// What recovery yields: after a real restart, and in audits of what is synced.

@@ -78,8 +78,9 @@ struct DeviceFiles {
 
   private var interfaces: ProcEntry.Listing {
     tree.host.stack.interfaces.map { interface -> (name: String, entry: ProcEntry) in
-      let address: String = interface.hardwareAddress.map { String(hex: $0, width: 2) }.joined(
-        separator: ":")
+      let address: String = interface.hardwareAddress.map { String($0, width: 2, radix: 16) }
+        .joined(
+          separator: ":")
       let table: String = """
         address \(address)\ncarrier 1\nifindex \(interface.index)\nmtu \(interface.largestPacket)
         operstate \(interface.name == "lo" ? "unknown" : "up")\ntype \(interface.hardwareType)

@@ -67,7 +67,7 @@ struct KernelSettings {
     var bytes: [UInt8] = random
     (bytes[6], bytes[8]) = (bytes[6] & 0x0f | 0x40, bytes[8] & 0x3f | 0x80)
     return bytes.enumerated().map {
-      ([4, 6, 8, 10].contains($0) ? "-" : "") + String(hex: $1, width: 2)
+      ([4, 6, 8, 10].contains($0) ? "-" : "") + String($1, width: 2, radix: 16)
     }
     .joined()
   }

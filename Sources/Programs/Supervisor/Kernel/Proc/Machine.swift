@@ -39,9 +39,9 @@ struct Machine {
 
   /// Formats a mask of processors in hexadecimal, in groups of 32 bits, as Linux does.
   func bits(_ mask: UInt64) -> String {
-    guard processors > 32 else { return String(hex: mask, width: (processors + 3) / 4) }
-    return String(hex: mask >> 32, width: (processors - 29) / 4) + ","
-      + String(hex: mask & 0xffff_ffff, width: 8)
+    guard processors > 32 else { return String(mask, width: (processors + 3) / 4, radix: 16) }
+    return String(mask >> 32, width: (processors - 29) / 4, radix: 16) + ","
+      + String(mask & 0xffff_ffff, width: 8, radix: 16)
   }
 
   private static func members(of mask: UInt64) -> [Int] { (0..<64).filter { mask >> $0 & 1 != 0 } }

@@ -166,7 +166,7 @@ struct MemoryMap {
     for part in parts {
       let mapping: Mapping = part.mapping
       if mapping.path != file.path { file = (mapping.path, identity(of: mapping)) }
-      let access: String = "\(mapping.permissions) \(String(hex: mapping.offset, width: 8))"
+      let access: String = "\(mapping.permissions) \(String(mapping.offset, width: 8, radix: 16))"
       text += Self.heading(
         mapping.addresses, facts: "\(access) \(file.identity)", name: mapping.path)
       guard withAmounts else { continue }
@@ -201,7 +201,7 @@ struct MemoryMap {
 
   private static func heading(_ addresses: Range<Int>, facts: String, name: String) -> String {
     let start: String =
-      "\(String(hex: addresses.lowerBound, width: 8))-\(String(hex: addresses.upperBound, width: 8)) \(facts) "
+      "\(String(addresses.lowerBound, width: 8, radix: 16))-\(String(addresses.upperBound, width: 8, radix: 16)) \(facts) "
     return start + (name.isEmpty ? "" : "".padded(to: 73 - start.utf8.count) + name) + "\n"
   }
 

@@ -69,11 +69,6 @@ enum ProcEntry {
 }
 
 extension String {
-  /// Formats a number in hexadecimal, padded with leading zeros to a width.
-  init(hex number: some BinaryInteger, width: Int) {
-    self = String(number, radix: 16).padded(to: width, with: "0")
-  }
-
   /// This text, padded on the left to a width.
   func padded(to width: Int, with filler: Character = " ") -> String {
     String(repeating: filler, count: Swift.max(0, width - utf8.count)) + self

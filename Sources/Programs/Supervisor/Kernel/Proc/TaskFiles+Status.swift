@@ -52,7 +52,7 @@ extension TaskFiles {
   /// The two signals of glibc never show as ignored, since that depends on what started Orrery.
   private func signals(in file: ProcessFile) -> String {
     zip(Self.signalSets, file.signalSets(Self.signalSets)).map { name, set in
-      "\(name):\t\(String(hex: name == "SigIgn" ? set & ~0x1_8000_0000 : set, width: 16))\n"
+      "\(name):\t\(String(name == "SigIgn" ? set & ~0x1_8000_0000 : set, width: 16, radix: 16))\n"
     }.joined()
   }
 
@@ -65,7 +65,8 @@ extension TaskFiles {
     let (users, groups, others): ([uid_t], [gid_t], [gid_t]) = tree.identity(of: process)
     let row = { (numbers: [uid_t]) -> String in numbers.map { "\t\($0)" }.joined() }
     let own: Credentials = process.credentials ?? tree.host.credentials
-    let bits = { (set: UInt64) -> String in String(hex: set & Self.everyCapability, width: 16) }
+    let bits = { (set: UInt64) -> String in String(set & Self.everyCapability, width: 16, radix: 16)
+    }
     let affinity: UInt64 = tree.machine.affinity(of: thread)
     let text: String = """
       \n\(mask)State:\t\(state)\nTgid:\t\(process.virtualIdentifier)\nNgid:\t0

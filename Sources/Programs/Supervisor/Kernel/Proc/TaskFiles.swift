@@ -148,7 +148,7 @@ struct TaskFiles {
         return 0
       })
     let filter: ProcEntry = .file(
-      read: { Array("\(String(hex: process.traits.coreDumpFilter, width: 8))\n".utf8) },
+      read: { Array("\(String(process.traits.coreDumpFilter, width: 8, radix: 16))\n".utf8) },
       write: { bytes in
         let text: String = word(bytes)
         let radix: Int = text.hasPrefix("0x") ? 16 : text.hasPrefix("0") ? 8 : 10

@@ -1,5 +1,4 @@
 import Determinism
-import OrreryBase
 import ProtocolKit
 
 /// A B+ tree that is updated in place, with a redo log; its root is always page 0.

@@ -1,5 +1,4 @@
 import Determinism
-import OrreryBase
 import ProtocolKit
 
 /// The pages in memory, over the data file.

@@ -1,5 +1,4 @@
 import Determinism
-import OrreryBase
 import ProtocolKit
 
 /// What the file `control` says: where redo starts, and the LSN that every page has at least.

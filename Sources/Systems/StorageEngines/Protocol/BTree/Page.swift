@@ -1,5 +1,3 @@
-import OrreryBase
-
 /// A node of the B+ tree: a leaf with rows, or an inner page with the lowest key of each child.
 struct Page: Sendable {
   /// The most that the LSN, the kind, the count and the checksum take.
