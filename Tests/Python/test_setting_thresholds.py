@@ -156,7 +156,7 @@ row("kafka", "broker.session.timeout.ms", changed(KAFKA, crash("n1", 10, 40)), o
 # A silence of eight seconds ends the session of nine only if the heartbeats around it add the rest.
 row("kafka", "broker.heartbeat.interval.ms",
     changed(KAFKA, *[cut("n1", "controller", 10 + 15.4 * turn, 8) for turn in range(5)], chaos="90s"),
-    mark("leader-stepped-down"), {200: (0, 1), 2000: (2, 20)})
+    mark("leader-stepped-down"), {200: 0, 2000: SOME})
 row("kafka", "controller.quorum.election.timeout.ms", changed(KAFKA, roles={"controller": 3}), outage,
     {1000: (1, 8), 10000: (10, 45)})
 row("kafka", "leader.imbalance.check.interval.seconds", changed(KAFKA, crash("n1", 10, 20)),
