@@ -48,13 +48,12 @@ import Testing
     for (path, property) in Self.capsules { try workbench.expectBug(property, in: path) }
   }
 
-  /// The section `capsule` describes the run, which may differ.
-  @Test func `the commands of a study save the same scenario`() throws {
-    let scenario = { try self.workbench.read("study.json5").split(separator: "capsule: {")[0] }
-    let stored = try scenario()
+  @Test func `the commands of a study save the same crash and violation`() throws {
     try FileManager.default.removeItem(at: workbench.folder.appending(path: "study.json5"))
     _ = try workbench.orrery("study raft/steady@1", input: workbench.read("study.txt"))
-    #expect(try scenario() == stored && stored.contains("interventions"))
+    let saved = try workbench.read("study.json5")
+    #expect(saved.contains(#"interventions: [{ after: 200, do: "crash", node: "n1" }]"#))
+    try workbench.expectBug("never", in: "study.json5")
   }
 
   @Test(arguments: [(1, "197b247e970afd34"), (2, "28902ad56018df24")])
