@@ -103,10 +103,17 @@ import Text
   }
 
   @Test func `a synchronous standby prevents the loss only if Patroni knows of it`() throws {
-    let seed = "0x44f32ce53531d21b"
-    let unmanaged = try run("postgres", "synchronous_standby_names=a", seed: seed)
-    #expect(unmanaged.contains(#"is not in the log of the leader n1 (allowed by election"#))
-    #expect(try !run("postgres", "synchronous_mode=quorum", seed: seed).contains("allowed by"))
+    // The primary n1 and the standby that has its commits fail together, and n3 has fallen behind.
+    let script = [
+      "{at:'0s',for:'3s',do:'clog',group:['n2','n3'],others:'coordinator'}",
+      "{at:'20s',for:'20s',do:'partition',group:'n1',others:'n3'}",
+      "{at:'30s',for:'80s',do:'crash',node:['n1','n2']}",
+    ].joined(separator: ",")
+    let faults = "&phases={chaos:'2m',quiet:'2m'}&faults={script:[\(script)]}"
+    let unmanaged = try run("postgres", "synchronous_standby_names=a" + faults, seed: "1")
+    #expect(unmanaged.contains(#"is not in the log of the leader n3 (allowed by election"#))
+    let managed = try run("postgres", "synchronous_mode=quorum" + faults, seed: "1")
+    #expect(!managed.contains("allowed by"))
   }
 
   /// A short run of `postgres-cdc` under these faults alone; n1 is the first primary, and n7 leads the topic.
