@@ -95,7 +95,9 @@ import Testing
     let workbench = try Workbench()
     try #require(try workbench.orrery("new scenario kafka").code == 0)
     let overrides = "acks=\(acks)&min.insync.replicas=2&phases.chaos=70s&check.data_loss=fail"
-    let result = try workbench.orrery("run kafka.json5?\(overrides)@0xf332ebe51dc1fa33 --no-story")
+    let cut = "{at:'20s',for:'40s',do:'partition',group:['n1'],others:['n2','n3','n4','n5','n6']}"
+    let result = try workbench.orrery(
+      "run kafka.json5?\(overrides)&faults={script:[\(cut)]} --seed 1 --no-story")
     #expect(result.code == code)
     #expect(result.output.contains("(acks=1)") == (code == 1))
   }

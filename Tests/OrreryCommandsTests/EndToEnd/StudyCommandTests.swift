@@ -156,10 +156,12 @@ import Testing
       let all: [String] = line.split(whereSeparator: \.isWhitespace).map { String($0) }
       return Array(all.suffix(5))
     }
-    #expect(words("events-0") == ["77", "78", "79", "80", "81"])
-    #expect(words("n1 follower,") == ["4", "4", "4|", "4", "4"])
-    #expect(words("n3 follower,") == ["4|", "*x", "*x", "*x", "*x"])
-    #expect(words("role") == ["role", "broker", "down", "broker"])
+    #expect(words("events-0") == ["28", "29", "30", "31", "32"])
+    #expect(words("n1 leader,").dropFirst() == ["1", "1", "1", "1|"])
+    #expect(words("n3 follower,").dropFirst() == ["1", "1", "1|", "*x"])
+    // n3 is down from event 728 to event 926.
+    let roles = try study(run, ["goto 800", "state"]).lines.first { $0.hasPrefix("  role ") }
+    #expect(roles?.split(separator: " ") == ["role", "broker", "broker", "down"])
   }
 
   @Test(.needsAllFamilies) func `views are found inside facades and indirect roles`() throws {
@@ -170,9 +172,9 @@ import Testing
   }
 
   @Test(.needsAllFamilies) func `why folds the ticks of a periodic timer`() throws {
-    let run = "log-broker/defects/kafka-truncate-to-hw@0xf332ebe51dc1fa33"
+    let run = "log-broker/defects/kafka-truncate-to-hw@2"
     let output = try study(run, ["until violation", "why"]).output
-    #expect(output.contains("balance timer at n4\n  ... 2 earlier ticks of this timer\n   #222"))
+    #expect(output.contains("balance timer at n4\n  ... 5 earlier ticks of this timer\n   #226"))
   }
 
   @Test(
