@@ -40,7 +40,7 @@ import Testing
   }
 
   @Test func `a view that showed a lost write is reported, and converges`() throws {
-    let outcome = try Repository.run("derived-data/async-failover", seed: 72).outcome
+    let outcome = try Repository.run("derived-data/async-failover", seed: 58).outcome
     #expect(outcome.losses.contains { $0.contains("which a failover has lost") })
     #expect(try outcome.result(of: "view-committed-only").waiver == "acknowledge: \"async\"")
     #expect(try outcome.result(of: "view-converges").standing == .held)

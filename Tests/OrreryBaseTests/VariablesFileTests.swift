@@ -13,7 +13,7 @@ struct VariablesFileTests {
     ("A=#fff", "#fff"), ("A=\"v # w\" # note", "v # w"), (#"A='it\'s'"#, "it's"),
     (#"A="{\"k\": 1}""#, #"{"k": 1}"#), (#"A="a\tb\n\r\\""#, "a\tb\n\r\\"),
     (#"A='a\tb'"#, #"a\tb"#), (#"A=a\tb"#, #"a\tb"#), (#"A="a\qb""#, #"a\qb"#),
-    (#"A='a\\'"#, #"a\\"#), ("A='a\nb'", "a\nb"), ("A=\"a\r\nb\"", "a\nb"), ("A=\"open", "\"open"),
+    (#"A='a\\'"#, #"a\\"#), ("A='a\nb'", "a\nb"), ("A=\"a\r\nb\"", "a\nb"), ("A=\"open", "open"),
   ])
   func `a value ends where Compose ends it`(line: String, value: String) {
     for end in ["\n", "\r\n", "\r"] {

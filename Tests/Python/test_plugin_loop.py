@@ -153,6 +153,8 @@ def test_loss(cluster, ask):
     assert f"FAILED {capsule}::test_loss" in (output := verdict()) and "unsynced" in output, output
     (other / "db.py").write_text(SERVER.replace("file.seek(0)", "file.seek(0); __import__('os').sync()"))
     assert "= 1 passed" in (output := verdict()) and "settle" not in output, output
+    (other / capsule).write_text(re.sub(r'"(simulator|kernel)_revision": \d+,', "", (other / capsule).read_text()))
+    assert "= 1 failed" in (output := verdict()) and "STALE" in output, output
 
 
 @pytest.mark.slow

@@ -98,6 +98,8 @@ def test_a_released_baseline_knows_the_same_error_and_no_other(lab, name):
 def test_a_released_baseline_without_an_error_asks_to_be_recorded_again(lab, name):
     flags = f"--baseline {STORED}/runners-known.jsonl --results again.jsonl"
     assert compare(lab, name, "lost order 12", flags) == (["ongoing"], True)
+    line = f"fuzz s.json5 --allow-scenario --seed 1 --runs 1 --jobs 1 --no-story -q --fail-on new --baseline {STORED}"
+    lab.orrery(f"{line}/runners-known.jsonl", 2, PATH=PATH)
     assert compare(lab, name, "lost order 7", "--baseline again.jsonl") == (["ongoing"], False)
     assert compare(lab, name, "paid twice", "--baseline again.jsonl") == (["new"], False)
 

@@ -21,6 +21,12 @@ struct CredentialFileTests {
     #expect(Set(secrets(in: Array(data))) == ["hunter2-é"])
   }
 
+  @Test func `half a surrogate pair or an unclosed quote hides no secret`() throws {
+    let wide = try #require("\u{feff}DB_PASSWORD=Zq8vK2mPw9\n".data(using: .utf16LittleEndian))
+    #expect(secrets(in: Array(wide) + [0x3d, 0xd8]).contains("Zq8vK2mPw9"))
+    #expect(secrets(in: Array("DB_PASSWORD=\"Zq8vK2mPw9\n".utf8)).contains("Zq8vK2mPw9"))
+  }
+
   /// The second is the first half of a character, as where the limit cuts a file.
   @Test(arguments: [0xe9, 0xc3] as [UInt8])
   func `a byte that is not UTF-8 hides no secret, but a binary file has none`(byte: UInt8) {

@@ -88,11 +88,14 @@ class Campaign:
         found = [each["seed"] for each in shared.first("summary")["findings"][:1]] if shared else []
         for seed in dict.fromkeys([*found, *filter(None, [own]), *subject.seeds.all]):
             self.retry(seed, is_recent=seed in found)
+        doubt = _capsule.doubt(getattr(self.item, "record"), self.output.first("header")) if own else None
         if shared:
             self.output, self.seed = shared, None
         else:
             self.search()
         self.judge()
+        if doubt:
+            raise NoVerdict(doubt)
         self.note_clean_runs()
 
     def call(self, words: list[str], seed: str | None, label: str) -> None:

@@ -19,7 +19,7 @@ from ._timeout import limit_times
 
 SECONDS_TO_SHRINK = 60
 # The other keys describe this machine, or hold its paths.
-PORTABLE = ["seed", "property", "kind", "digest", "events", "simulator_revision", "failure_rate"]
+PORTABLE = ["seed", "property", "kind", "digest", "events", "failure_rate", "simulator_revision", "kernel_revision"]
 TOKEN = re.compile(r'("(?:\\.|[^"\\])*")|//.*|,(?=\s*[\]}])|([A-Za-z_$][\w$]*)(?=\s*:)')
 
 
@@ -53,6 +53,17 @@ def save(subject: Subject, seed: str, progress: Progress) -> str:
     return command("capsule ", ["git", "add", os.path.relpath(path, subject.folder)])
 
 
+def doubt(record: dict[str, Any], header: dict[str, Any]) -> str | None:
+    """Why passing runs prove no fix of a capsule's bug, given the header of their campaign; None if they do."""
+    present = {"simulator_revision": header["simulator_revision"],
+               "kernel_revision": min(each["kernel_revision"] for each in header["programs"].values())}
+    lines = [f'"{key}": {value}' for key, value in present.items() if record.get(key, 1) != value]
+    if not lines:
+        return None
+    return wrap("STALE: no seed fails, but this capsule is of another revision of Orrery, which may hide its bug. "
+                f"If its own test passes too, write {' and '.join(lines)} in its section \"capsule\".")
+
+
 class CapsuleFile(pytest.File):
     def collect(self) -> Iterator[pytest.Item]:
         path = Path(getattr(self, "path", None) or getattr(self, "fspath"))
@@ -68,7 +79,7 @@ class CapsuleFile(pytest.File):
         if not source.is_file():
             raise self.CollectError(wrap(f"there is no {file} beside this capsule; correct its first line"))
         item = CapsuleItem.from_parent(self, name=test)
-        vars(item).update(target=(source, test), first_seed=seed, file=path)
+        vars(item).update(target=(source, test), first_seed=seed, file=path, record=record)
         item.add_marker(pytest.mark.orrery(path.name, runs=runs))
         yield item
 

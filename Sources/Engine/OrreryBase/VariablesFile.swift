@@ -44,7 +44,9 @@ package enum VariablesFile {
       line[$0] == "#" && blanks.contains(line[line.index(before: $0)])
     }
     let value: Substring = line[..<(comment ?? line.endIndex)].trimming(while: \.isWhitespace)
-    return Entry(name: name, written: value, text: String(value), template: String(value))
+    // A quote that nothing closes is no part of the value, which may be a secret to mask.
+    let text: String = String(value.dropFirst(value.first.map("'\"".contains) == true ? 1 : 0))
+    return Entry(name: name, written: value, text: text, template: text)
   }
 
   /// The value between quotes, which may span lines; nil if no quote opens it, or none closes it.

@@ -67,7 +67,12 @@ package enum SecretValues {
   /// It refuses nothing: the file may be cut off, or meant for a program that knows its encoding, and a refusal would
   /// leave its secrets unmasked.
   static func text(of bytes: [UInt8]) -> String {
-    if let text = try? FileText.decode(bytes) { return text }
+    do throws(FileText.Refusal) {
+      return try FileText.decode(bytes)
+    } catch .damaged {
+      // The call takes all or nothing, and what is ASCII can be had without it.
+      return String(decoding: bytes.filter { (1..<0x80).contains($0) }, as: UTF8.self)
+    } catch {}
     let unmarked: [String.Encoding] = [
       .utf32LittleEndian, .utf32BigEndian, .utf16LittleEndian, .utf16BigEndian,
     ]

@@ -111,7 +111,7 @@ import Testing
     let before = try workbench.read("bad.edn")
     let result = try workbench.orrery(line)
     #expect(result.code == 64)
-    #expect(result.errors.contains("will not write"))
+    #expect(result.errors.contains(line.hasSuffix(".edn") ? "not a .edn file" : "will not write"))
     #expect(try workbench.read("bad.edn") == before)
   }
 

@@ -13,9 +13,9 @@ import Testing
   private func capsule(revision: String) -> String {
     """
     {
-      orrery: 1, name: "moved",
+      orrery: 1, name: "moved", summary: "s",
       system: { protocol: "raft", roles: { server: 3 } },
-      clients: { count: 1 },
+      clients: { workload: "key-value", count: 1 },
       faults: { script: [] },
       phases: { chaos: "10ms", quiet: "10ms" },
       check: { eventually: [] },

@@ -1,10 +1,10 @@
 import Determinism
-import Exploration
 import Foundation
 import ProtocolKit
 import Simulation
 import Testing
 
+@testable import Exploration
 @testable import Reporting
 
 /// Which rows the blame table has, and what it says of the rest.
@@ -83,6 +83,10 @@ import Testing
         == "This failure disappears if the seed is rerun without crash 0. But the property can also be "
         + "violated without any fault, perhaps for another reason: reproduced in 2 of 40 reruns.")
     #expect(needed(single).summary.hasSuffix("Undecided: crash 0."))
+    var elsewhere = tally(9, 0)
+    elsewhere.hasCounterexample = true
+    #expect(
+      needed(single, contrasts: [(.everything, elsewhere)]).summary.contains("a different failure"))
   }
 
   @Test func `needed jitter is excepted where no fault is needed`() {

@@ -17,7 +17,7 @@ extension Cluster {
 
   /// Queues the command of one of the role's actions.
   ///
-  /// `entry` is the index of its fault in the plan; nil for a repeat after the heal, which is no fault.
+  /// `entry` is the index of its fault in the plan. A repeat after the heal carries out the same fault.
   func queue(_ action: OperatorAction, on node: HostedNode, entry: Int?) -> NodeCommand {
     let command: NodeCommand = node.commands.add(
       action.written, given: action.target.map { [RoleActions.variable(for: $0)] } ?? [],
@@ -29,6 +29,7 @@ extension Cluster {
       }
       complete(action)
     }
+    servers.first { $0.id == action.target }?.membership.entry = entry
     command.action = action
     command.timeLimit = options.patience.count / 2
     command.admit = { [unowned self] in admit(action) }

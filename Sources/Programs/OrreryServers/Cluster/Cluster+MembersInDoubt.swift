@@ -31,7 +31,7 @@ extension Cluster {
       target.membership.repeats += 1
       target.membership.nextRepeat = now + (Self.firstGap << repeats)
       node.tell("tries again to \(change.rawValue) \(target.id)")
-      _ = queue(action, on: node, entry: nil)
+      _ = queue(action, on: node, entry: target.membership.entry)
     }
     return targets.isEmpty ? nil : now - now % Self.firstGap + Self.firstGap
   }

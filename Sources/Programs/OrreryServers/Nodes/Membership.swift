@@ -25,6 +25,8 @@ struct Membership {
   /// How often its change has been repeated after the heal, and when that may next happen.
   var repeats: Int = 0
   var nextRepeat: Int64 = 0
+  /// The index in the fault plan of the latest change that was meant for this node.
+  var entry: Int?
   private var backoff: Int64 = 0
 
   init(isSpare: Bool) {

@@ -25,7 +25,7 @@ import Testing
       let report = try result.record()
       #expect(result.code <= 2 && report["events"] as? Int ?? 0 > 0, "\(name): \(result.errors)")
       if try !workbench.read("Scenarios/\(name).json5").contains("expect:") {
-        #expect(report["finding"] == nil, "\(name)")
+        #expect(report["finding"] is NSNull, "\(name)")
       }
     }
   }

@@ -42,7 +42,8 @@ import Testing
   @Test func `every stored file has a test`() {
     let expected: [String] = [
       "driver.py", "lost-record.capsule", "lost-write.capsule", "orders.json5", "orders.jsonl",
-      "orrery_sim", "pytest-known.jsonl", "rspec-known.jsonl", "server.py", "servers.jsonl", "spec",
+      "orrery_sim", "pytest-known.jsonl", "rspec-known.jsonl", "runners-known.jsonl", "server.py",
+      "servers.jsonl", "spec",
       "stale-read.capsule", "store.json5", "test.jsonl", "test_shop.py",
     ]
     #expect(Release.v3d23df12.storedFiles == expected)

@@ -70,9 +70,18 @@ struct Baseline {
     let hiding: String? =
       undecided > 0 ? runs : tests > 0 ? TextLayout.counted(tests, noun: "undecided test") : nil
     return (hiding.map { ["a new finding may hide in \($0)"] } ?? [])
+      + (isVague(about: result)
+        ? ["a new error may hide in a test whose error the baseline lacks"] : [])
       + unfinished.map {
         "known findings cut short every run of \($0.scenario)"
       }
+  }
+
+  /// Whether some finding is known only because an earlier release has stored its test without an error.
+  private func isVague(about result: CampaignResult) -> Bool {
+    result.groups.contains { group in
+      known.filter { $0.matches(group) }.allSatisfy { $0.vaguelyMatches(group) } && !isNew(group)
+    }
   }
 
   /// Says which findings are new, which are still there and which were not seen again.
@@ -94,9 +103,9 @@ struct Baseline {
           "\(signature)  \(state == "not-seen" ? "not seen again" : state) since \(path)")
       }
     }
-    if known.contains(where: { result.groups.contains(where: $0.vaguelyMatches) }) {
+    if isVague(about: result) {
       StandardError.write(
-        "\(Program.name): \(path) lacks the error of a known test, so a new error may pass as known; "
+        "\(Program.name): \(path) lacks the error of a known test, so a new one cannot be told from it; "
           + "record the baseline again, in a new file\n")
     }
     guard !unseen.isEmpty else { return }
