@@ -201,7 +201,8 @@ struct MemoryMap {
 
   private static func heading(_ addresses: Range<Int>, facts: String, name: String) -> String {
     let start: String =
-      "\(String(addresses.lowerBound, width: 8, radix: 16))-\(String(addresses.upperBound, width: 8, radix: 16)) \(facts) "
+      "\(String(addresses.lowerBound, width: 8, radix: 16))-"
+      + "\(String(addresses.upperBound, width: 8, radix: 16)) \(facts) "
     return start + (name.isEmpty ? "" : "".padded(to: 73 - start.utf8.count) + name) + "\n"
   }
 
