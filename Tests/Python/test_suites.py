@@ -37,14 +37,16 @@ def test_a_campaign_adds_up_its_tests(lab):
     assert 'name=""' not in (lab.folder / "j.xml").read_text()
 
 
-def test_a_baseline_knows_a_failed_test_by_its_error_if_it_names_one(lab):
+def test_a_baseline_knows_a_failed_test_by_its_error(lab):
     def fuzz(error, flags, code):
         script = f"echo 'FAILED a.py::test_a{error}'; exit 1"
         return lab.run(shell(script), code=code, verb=f"fuzz --runs 1 --jobs 1 {flags}")
 
     lab.image()
     fuzz("", "--results any", 1)
-    assert "not seen again" not in fuzz(" - KeyError: 1", "--baseline any --fail-on new --results key", 0)
+    fuzz("", "--baseline any --fail-on new", 0)
+    assert "1 new, 0 known" in fuzz(" - KeyError: 1", "--baseline any --fail-on new --results key", 1)
+    assert "not seen again" not in fuzz(" - KeyError: 2", "--baseline key --fail-on new", 0)
     assert "with the error OSError" in fuzz(" - OSError: 1", "--baseline key --fail-on new", 1)
 
 
@@ -71,13 +73,13 @@ def test_no_output_has_a_secret(lab):
                    files={"/run/secrets/token": "token", "/suite": "suite"})
     server = shell("echo test is up; httpd -f", ready={"log": "test is up", "port": 80})
     os.mkdir(lab.folder / "out")
-    reports = " ".join(f"--{kind} out/{kind}" for kind in ("junit", "results", "sarif", "page"))
+    reports = " ".join(f"--{kind} out/{kind}" for kind in ("junit", "results", "sarif", "output"))
     output = lab.run(client, server, 1, verb=f"fuzz --runs 1 --jobs 1 {reports}", SHELL_TOKEN="Zq7w-shell")
     assert "failed the test test_a.py::test_login[*********," in output and "login *********," in output
     output += lab.orrery("replay s.json5@1 --allow-scenario --calls n2 --pcap out/pcap", 1, SHELL_TOKEN="Zq7w-shell")
     assert "GET /*********," in output and "Zq7w" not in output
     files = [path for top in ("out", ".orrery") for path in (lab.folder / top).rglob("*") if path.is_file()]
-    assert {"report.xml", "n2.history", "pcap", "page"} <= {path.name for path in files}
+    assert {"report.xml", "n2.history", "pcap", "output"} <= {path.name for path in files}
     assert [path for path in files if b"Zq7w" in path.read_bytes()] == []
     results = (lab.folder / "out/results").read_text()
     assert '"suite":' in results and '"token":' not in results
