@@ -124,9 +124,9 @@ def test_examples_of_external_programs_are_read(lab, release, shipped):
 
 
 def test_stored_results_give_their_summary(lab, release):
-    *warning, line = with_files(lab, release).orrery("merge servers.jsonl --json -q", 1).splitlines()
-    assert "  the simulator's revision was 1" in "\n".join(warning)
-    summary = json.loads(line)
+    output = with_files(lab, release).orrery("merge servers.jsonl --json -q", 1)
+    assert "the simulator's revision was 1" in output
+    summary = lab.report(output)
     findings = [(finding["signature"], finding["runs"]) for finding in summary["findings"]]
     assert (summary["digest"], summary["runs"], summary["events"], findings) == release.summary
     lab.orrery("merge servers.jsonl --output report.html", 1)
