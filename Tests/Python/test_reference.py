@@ -79,11 +79,11 @@ def test_the_section_of_a_protocol_that_the_program_lacks_is_left_alone(tmp_path
     assert renewed(tmp_path, text) == text
 
 
-def test_every_built_in_protocol_has_its_settings_and_properties_in_the_manual(lab):
+def test_the_manual_has_the_settings_of_every_built_in_protocol_and_the_command_for_its_rules(lab):
     manual = "".join(page.read_text() for page in (ROOT / "docs/systems").glob("*.md"))
     names = {protocol["name"] for protocol in json.loads(lab.orrery("list protocols --json"))["protocols"]}
-    for kind in "settings", "properties":
-        assert names - set(re.findall(rf"reference: {kind} of ([\w-]+)\.", manual)) <= {"maelstrom", "programs"}
+    for mention in r"reference: settings of ([\w-]+)\.", r"orrery list rules ([\w-]+)":
+        assert names - set(re.findall(mention, manual)) <= {"maelstrom", "programs"}
 
 
 def test_a_fault_is_listed_with_the_defaults_of_all_its_keys(lab):
