@@ -3,7 +3,7 @@ import Testing
 /// The tutorial's code is the example's: what a reader types is what the nightly run builds and runs.
 @Suite struct TutorialTests {
   @Test func `every piece of code in the tutorial is a piece of the file that it names`() throws {
-    let page = try Repository.text("docs/guides/your-own-system.md")
+    let page = try Repository.text("docs/guides/swift-testing.md")
     let pieces = page.matches(of: /<!-- from: ([^ ]+) -->\n```swift\n((?:(?!```)[\s\S])*)```/)
     #expect(pieces.count >= 8)
     #expect(pieces.count == page.matches(of: /```swift/).count, "every piece names its file")

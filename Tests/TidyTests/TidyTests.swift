@@ -255,7 +255,7 @@ struct CompletenessTests {
   }
 
   @Test func `every target name that dependents cannot have is documented`() throws {
-    let page = try #require(Repository.file("docs/guides/swift-package.md")).text
+    let page = try #require(Repository.file("docs/reference/swift.md")).text
     let names = Repository.folders(in: "Sources").flatMap {
       Repository.folders(in: "Sources/\($0)")
     }
