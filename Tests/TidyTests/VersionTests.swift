@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// The program cannot call itself by the number of an earlier release; CONTRIBUTING.md has the steps of a release.
+/// The program cannot call itself by the number of an earlier release; docs/internals/releasing.md has the steps.
 @Suite struct VersionTests {
   private let version: String
   /// The table of versions in the manual, the latest first.
@@ -41,11 +41,11 @@ import Testing
     }
   }
 
-  @Test func `a release has notes, and a development version has a section of the changelog`()
+  @Test func `the latest release has notes, and a later version has a section of the changelog`()
     throws
   {
     let notes = try stems(in: "docs/releases", ending: ".md")
-    #expect(notes == Set(releases.map(\.version) + (isRelease ? [version] : [])))
+    #expect(notes == Set([isRelease ? version : releases[0].version]))
     let changelog = try Self.text("CHANGELOG.md")
     let headings = changelog.split(separator: "\n").map(String.init).filter { $0.hasPrefix("## ") }
     #expect(headings == (isRelease ? [] : ["## \(version)"]))
