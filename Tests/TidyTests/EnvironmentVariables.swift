@@ -191,7 +191,7 @@ struct VariableGroup {
 
   private static let build = VariableGroup(
     heading: "Building Orrery",
-    introduction: "`Package.swift` reads these; see [Building](../../CONTRIBUTING.md#building).",
+    introduction: "`Package.swift` reads these; see [Building](../internals/building.md).",
     variables: [
       ("ORRERY_FAMILIES", "The families of built-in systems to build, with commas, or `none`."),
       ("ORRERY_TESTS", "The test targets to build, separated by commas."),
