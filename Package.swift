@@ -237,9 +237,16 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
   ),
   ("OrreryRunners", ["OrreryCapture", "Text", "ProtocolKit", "Determinism"]),
   (
+    "OrrerySuites",
+    [
+      "OrreryRunners", "Supervisor", "OrreryTCP", "OrreryCapture", "Exploration", "Text",
+      "ProtocolKit", "OrreryPlatform", "Determinism",
+    ]
+  ),
+  (
     "OrreryServers",
     [
-      "OrreryRunners", "OrreryPlatform",
+      "OrrerySuites", "OrreryRunners", "OrreryPlatform",
       "OrreryDrivers", "OrreryCapture", "Supervisor", "OrreryImages", "OrreryTCP", "OrreryLinux",
       "SystemKit", "Exploration", "Scenarios", "Text",
       "PropertyCheckers", "Checking", "Simulation", "ProtocolKit", "Histories", "Determinism",
@@ -273,13 +280,6 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     [
       "Reporting", "Terminal", "OrreryCapture", "Exploration", "Checking", "Histories",
       "Simulation", "ProtocolKit", "Determinism",
-    ]
-  ),
-  (
-    "OrrerySuites",
-    [
-      "Reporting", "Terminal", "OrreryServers", "OrreryRunners", "Supervisor", "OrreryCapture",
-      "Exploration", "ProtocolKit", "Determinism",
     ]
   ),
   (
@@ -472,7 +472,7 @@ let testTargets: [(name: String, dependencies: [String])] = [
     "OrreryServersTests",
     [
       "Determinism", "Histories", "OrreryCapture", "OrreryDrivers", "OrreryServers", "ProtocolKit",
-      "OrreryRunners", "Scenarios", "Simulation", "Supervisor", "Text",
+      "OrreryRunners", "OrrerySuites", "Scenarios", "Simulation", "Supervisor", "Text",
     ]
   ),
   (

@@ -7,6 +7,7 @@ struct TidyTests {
   private static let core: Set<String> = [
     "Determinism", "Histories", "ProtocolKit", "Checking", "Simulation", "Workloads", "Maelstrom",
     "OrreryDrivers", "OrreryServers", "OrreryCapture", "OrreryRunners", "OrreryBase",
+    "OrrerySuites",
   ]
 
   /// The supervisor, and the modules that it is made of.

@@ -3,6 +3,7 @@ import Exploration
 import OrreryBase
 import OrreryDrivers
 package import OrreryImages
+import OrrerySuites
 import ProtocolKit
 package import Scenarios
 import Simulation

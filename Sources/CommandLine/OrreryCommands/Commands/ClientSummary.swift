@@ -48,7 +48,7 @@ struct ClientSummary {
   }
 
   private static func list(_ names: [String]) -> String {
-    Sentence.list(TextLayout.first(8, of: names))
+    names.count > 8 ? TextLayout.first(8, of: names).joined(separator: ", ") : Sentence.list(names)
   }
 
   private static func words(kills: Int, lateAnswers: Int) -> [String] {

@@ -1,5 +1,6 @@
 import Determinism
 import OrreryCapture
+import OrrerySuites
 import ProtocolKit
 import Simulation
 import Supervisor
@@ -67,7 +68,10 @@ final class Cluster {
     log = ClusterLog(of: ids, recording: context.recording, heal: heal)
     verdicts = Verdicts(options, log: log)
     for action in options.actions { reach.expect("action \(action.name)") }
-    options.machine?.count(in: reach)
+    if let (expected, met) = options.machine?.reach {
+      for name in expected { reach.expect(name) }
+      for name in met { reach.count(name) }
+    }
     options.countInstruments(in: reach)
     let users: [String] = ids.map { options.programs[options.role(of: $0)].user }
     do throws(ProgramFailure) {

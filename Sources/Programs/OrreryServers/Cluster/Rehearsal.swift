@@ -1,4 +1,5 @@
 import Determinism
+import OrrerySuites
 import ProtocolKit
 import Simulation
 import Supervisor

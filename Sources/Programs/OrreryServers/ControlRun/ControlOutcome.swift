@@ -3,6 +3,7 @@ package import Exploration
 import OrreryBase
 import OrreryCapture
 import OrreryRunners
+import OrrerySuites
 package import ProtocolKit
 import Supervisor
 import Text

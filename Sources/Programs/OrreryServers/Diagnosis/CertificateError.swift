@@ -1,3 +1,4 @@
+import OrrerySuites
 import ProtocolKit
 import Supervisor
 import Text

@@ -1,4 +1,5 @@
 import Determinism
+import OrrerySuites
 import OrreryTCP
 import ProtocolKit
 import Simulation

@@ -4,6 +4,7 @@ import OrreryCapture
 import OrreryDrivers
 import OrreryLinux
 import OrreryRunners
+import OrrerySuites
 import OrreryTCP
 import ProtocolKit
 import Scenarios

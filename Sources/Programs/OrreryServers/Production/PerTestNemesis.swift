@@ -1,6 +1,7 @@
-import OrreryTCP
 import Determinism
 import OrreryCapture
+import OrrerySuites
+import OrreryTCP
 import ProtocolKit
 import Simulation
 

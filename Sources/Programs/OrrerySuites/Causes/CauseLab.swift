@@ -1,6 +1,5 @@
 import Determinism
 package import OrreryRunners
-package import OrreryServers
 package import ProtocolKit
 package import Supervisor
 

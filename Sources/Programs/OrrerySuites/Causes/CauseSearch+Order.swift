@@ -1,10 +1,8 @@
 import Determinism
 import Exploration
 import OrreryRunners
-import OrreryServers
 import ProtocolKit
 import Supervisor
-import Terminal
 
 /// Finds the other test on which an order-dependent test depends.
 extension CauseSearch {
@@ -116,7 +114,7 @@ extension CauseSearch {
   }
 
   private static func list(_ tests: [TestName]) -> String {
-    Sentence.list(TextLayout.first(mostNamed, of: tests.map(\.name)))
+    Sentence.list(tests.map(\.name), atMost: mostNamed)
   }
 }
 

@@ -1,6 +1,5 @@
 import Determinism
 import Exploration
-import OrreryServers
 import ProtocolKit
 import Supervisor
 

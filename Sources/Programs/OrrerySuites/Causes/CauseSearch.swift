@@ -2,7 +2,6 @@ import Determinism
 import Exploration
 import OrreryCapture
 import OrreryRunners
-import OrreryServers
 import ProtocolKit
 import Supervisor
 

@@ -1,7 +1,5 @@
 package import Exploration
-package import OrreryServers
 import ProtocolKit
-import Reporting
 import Supervisor
 
 /// Follows the runs of a campaign, tells flaky failures from those of load, and gives each flaky one its search.
@@ -79,13 +77,12 @@ package struct SuiteFailures {
   }
 
   /// The failures of tests that have no cause yet, and that some run may be without.
-  package func unexplained(in result: CampaignResult) -> [SuiteFailure] {
-    let table: TestTable = TestTable(of: result.judged[0], in: CampaignReview(result))
-    let constant: Set<String> = Set(
-      table.tests.filter { $0.standing == .alwaysFails || $0.standing == .failsWhenRun }.flatMap(
-        \.findings
-      ).map(\.example.signature))
-    return result.groups.filter { group in
+  ///
+  /// `constant` has the signatures of the tests that never passed, and `runs` is the number of runs that count.
+  package func unexplained(in result: CampaignResult, constant: Set<String>, runs: Int)
+    -> [SuiteFailure]
+  {
+    result.groups.filter { group in
       let finding: Finding = group.example
       guard group.cause == nil || group.cause?.isUndecided == true,
         finding.property == Finding.testProperty, finding.replayObstacle == nil,
@@ -95,7 +92,7 @@ package struct SuiteFailures {
       if finding.subject?.test?.verdict != nil { return true }
       let failsWhenCalm: Bool =
         failing[finding.signature]?.usual.contains { draws.round(of: $0).isCalm } == true
-      return !failsWhenCalm || group.count < table.runs && !constant.contains(finding.signature)
+      return !failsWhenCalm || group.count < runs && !constant.contains(finding.signature)
     }.map(SuiteFailure.init)
   }
 

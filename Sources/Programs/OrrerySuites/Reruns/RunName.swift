@@ -1,5 +1,4 @@
 import Determinism
-package import OrreryServers
 package import Supervisor
 
 /// The short name of a changed run of a seed, with the failure that it shows, as in `F-71fcc25b-v1-t3fa9c0-t08d1be`.

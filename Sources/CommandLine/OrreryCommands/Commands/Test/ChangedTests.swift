@@ -4,6 +4,7 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryRunners
 import OrreryServers
+import OrrerySuites
 import OrreryWorkers
 import ProtocolKit
 import Supervisor

@@ -1,6 +1,7 @@
 import Exploration
 import OrreryPlatform
 import OrreryServers
+import OrrerySuites
 import Reporting
 import Scenarios
 import Terminal

@@ -5,7 +5,7 @@ import OrreryLinux
 import OrreryPlatform
 import OrreryRunners
 import OrreryServers
-import ProtocolKit
+import OrrerySuites
 import ProtocolKit
 import Scenarios
 import Simulation

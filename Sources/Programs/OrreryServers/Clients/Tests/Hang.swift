@@ -1,3 +1,5 @@
+import Determinism
+import OrreryBase
 import Supervisor
 
 /// Where the threads of a test that has not ended are, by its runtime's traceback or else by their native stacks.
@@ -41,5 +43,19 @@ struct Hang {
     let symptom: Symptom = Symptom(deadlockOf: cycle)
     return Symptom(
       kind: symptom.kind, detail: symptom.detail + (placeOfTest.map { "; \($0)" } ?? ""))
+  }
+}
+
+extension ProgramSurvey {
+  /// What its threads wait in, as a clause; alike threads are counted.
+  var words: String {
+    guard waits.count > 1 else { return waits.first.map { "it waits in \($0)" } ?? "it computes" }
+    let kinds: [String] = waits.withoutRepeats
+    let counted: [String] = kinds.prefix(8).map { kind in
+      let count: Int = waits.count { $0 == kind }
+      return count == 1 ? kind : "\(kind) (\(count) threads)"
+    }
+    return
+      "its threads wait in \(Sentence.list(counted + (kinds.count > 8 ? ["other calls"] : [])))"
   }
 }

@@ -3,6 +3,7 @@ import Exploration
 import OrreryBase
 import OrreryCapture
 import OrreryRunners
+import OrrerySuites
 import OrreryTCP
 import ProtocolKit
 import Scenarios
@@ -217,14 +218,16 @@ final class TestDeadline {
     guard let time = options.testTime, now - lastTestEnd < time else { return false }
     let survey: ProgramSurvey = node.host.survey
     return survey.hasTimeout || survey.hasAlarm
-      || watch.signOfLife(until: survey, given: Traceback([])) != nil
+      || watch.signOfLife(until: survey) != nil
   }
 
   /// Why the program may only need more time; nil if it hangs.
   ///
   /// A silent poll hangs only by the scenario's phases, or by a run without faults, which say how long the tests take.
   private func signOfLife(in watch: TestWatch, before hang: Hang) -> String? {
-    watch.signOfLife(until: hang.survey, given: hang.traceback, countingTimers: !isLengthKnown)
+    watch.signOfLife(
+      until: hang.survey, tracebackHasTimeout: hang.traceback.hasTimeout,
+      countingTimers: !isLengthKnown)
       ?? (isOpenEnded && watch.polls(until: hang.survey) ? "still polls" : nil)
   }
 

@@ -1,5 +1,6 @@
 import Determinism
 import OrreryRunners
+import OrrerySuites
 import ProtocolKit
 import Supervisor
 import Text

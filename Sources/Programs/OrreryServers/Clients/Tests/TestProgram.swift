@@ -2,6 +2,7 @@ import OrreryBase
 import OrreryCapture
 import OrreryDrivers
 import OrreryRunners
+import OrrerySuites
 import ProtocolKit
 import Supervisor
 import Text
@@ -55,8 +56,7 @@ final class TestProgram: TestClient {
       node.waive("failed under faults with the error \(error), which they account for")
     }
     let hasSanitizerReport: Bool = !node.sanitizers.symptoms.isEmpty
-    if !hasSanitizerReport, let doubt = SuiteDoubt(node: node, outcome: outcome, exit: exit).reason
-    {
+    if !hasSanitizerReport, let doubt = doubt(about: outcome, at: exit) {
       verdicts.leaveUndecided(.testPasses, because: doubt)
     } else if hasSanitizerReport || !exit.isSuccess && !isExplained
       || outcome.tests.contains(where: \.status.isFailure)
@@ -65,6 +65,14 @@ final class TestProgram: TestClient {
     }
     if let suite { isDone = !suite.endPass(at: cluster.localTime(exit.time)) }
     if isDone { judgeHistory() } else { deadline.setReportsAside() }
+  }
+
+  private func doubt(about outcome: SuiteOutcome, at exit: ProgramExit) -> String? {
+    let program: SuiteProgram = SuiteProgram(
+      named: "\(node.id)", command: node.command, exitCode: exit.end.exitCode,
+      hasWorkspace: node.program.layout.workspace != nil,
+      hasRunnerVariables: node.program.hasRunnerVariables)
+    return SuiteDoubt(about: program, with: outcome).reason
   }
 
   /// Keeps what the tests have shown before the program was killed at one of Orrery's limits.

@@ -4,6 +4,7 @@ import OrreryServers
 import OrrerySuites
 import OrreryWorkers
 import ProtocolKit
+import Reporting
 import Terminal
 
 /// Gives the search for causes, which `OrrerySuites` has, its workers and its limit on real time.
@@ -59,7 +60,12 @@ final class TestCauses {
   func find(in result: CampaignResult, of file: ScenarioFile) -> [(
     signature: String, cause: FailureCause
   )] {
-    let open: [SuiteFailure] = failures.unexplained(in: result)
+    let table: TestTable = TestTable(of: result.judged[0], in: CampaignReview(result))
+    let constant: [String] = table.tests.filter {
+      $0.standing == .alwaysFails || $0.standing == .failsWhenRun
+    }.flatMap(\.findings).map(\.example.signature)
+    let open: [SuiteFailure] = failures.unexplained(
+      in: result, constant: Set(constant), runs: table.runs)
     guard !open.isEmpty, !Interrupt.isRequested else { return [] }
     if !context.options.isQuiet {
       StandardError.write(

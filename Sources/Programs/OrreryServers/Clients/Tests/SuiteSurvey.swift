@@ -1,6 +1,7 @@
 import Determinism
 package import Exploration
 import OrreryRunners
+import OrrerySuites
 package import ProtocolKit
 import Scenarios
 import Simulation

@@ -3,7 +3,6 @@ import Exploration
 package import OrreryRunners
 import OrreryTCP
 import ProtocolKit
-package import Scenarios
 package import Supervisor
 import Text
 
@@ -34,11 +33,11 @@ package struct VariedMachine: Sendable {
   package private(set) var suite: SuitePlan = SuitePlan()
   package private(set) var conditions: MachineConditions
   /// The ordinary tests that may get faults; nil for all.
-  private(set) var faultedTests: [String]?
+  package private(set) var faultedTests: [String]?
   /// The focus whose selection the run has; nil if it has all tests, or those that were asked for.
-  private(set) var focus: SuiteFocus?
+  package private(set) var focus: SuiteFocus?
   /// The seed of the start that the run shares with others; nil if it has its own.
-  var sharedSeed: UInt64? { conditions.sharesStart ? round.sharedSeed : nil }
+  package var sharedSeed: UInt64? { conditions.sharesStart ? round.sharedSeed : nil }
   /// When the clock starts, to the second.
   package var start: CalendarTime {
     CalendarTime(
@@ -50,17 +49,16 @@ package struct VariedMachine: Sendable {
   /// The variations that mean something to the scenario's programs.
   private let applicable: [Variation]
 
-  fileprivate init(
-    of options: ServerOptions, _ variations: VariationOptions, by choice: VariationChoice,
-    seed: UInt64
-  ) {
-    round = VariationRound(of: seed, runsPerBoot: options.runsPerBoot)
-    (date, latestDate) = (options.date, variations.latestDate)
-    let hasTests: Bool = if case .testPrograms = options.clients { true } else { false }
+  init(of draws: MachineDraws, by choice: VariationChoice, seed: UInt64) {
+    let (variations, programs): (VariationOptions, MachineDraws.Programs) = (
+      draws.variations, draws.programs
+    )
+    round = draws.round(of: seed)
+    (date, latestDate) = (programs.date, variations.latestDate)
     applicable = Variation.allCases.filter { $0 != .focus }.filter {
       $0 == .speed
-        ? hasTests && !options.plan.breakpoints.slowNodes.isEmpty
-        : hasTests || $0 != .order && $0 != .packages
+        ? programs.hasTests && programs.hasSlowNodes
+        : programs.hasTests || $0 != .order && $0 != .packages
     }
     conditions = MachineConditions(load: MachineConditions.Load(budget: variations.stallBudget))
     if round.isOverloaded, choice.allowsOverload { conditions.load.overload = variations.overload }
@@ -70,15 +68,15 @@ package struct VariedMachine: Sendable {
     if variations.choice.varied.contains(.timeOfDay) || choice.stalls != nil, !date.hasTimeOfDay {
       conditions.load.tickRound = round.turn(of: .timeOfDay)
     }
-    (conditions.pausesAtTests, faultedTests) = (options.ordinaryTests != nil, choice.faultedTests)
+    (conditions.pausesAtTests, faultedTests) = (programs.hasOrdinaryTests, choice.faultedTests)
     suite.selection = choice.tests.map(TestName.init(selector:))
-    if choice.varied.contains(.focus), let found = options.survey?.focus(in: round) {
+    if choice.varied.contains(.focus), let found = draws.focus(round) {
       adopt(found, selecting: choice.tests == variations.choice.tests)
     }
     for variation in applicable
     where choice.varied.contains(variation) && (variation.isRandomSource || !conditions.sharesStart)
     {
-      guard variation != .processors || options.plan.processors == 1,
+      guard variation != .processors || programs.hasOneProcessor,
         let turn = round.turn(of: variation),
         let words = set(variation, turn: turn, by: round.draw(for: variation))
       else { continue }
@@ -172,58 +170,18 @@ package struct VariedMachine: Sendable {
       + (edge.map { " (\($0))" } ?? "")
   }
 
-  /// Counts the run's variations, so that its campaign can say which ones no run has had.
-  func count(in reach: Reach) {
+  /// The names under which a campaign counts variations, so that it can say which ones no run has had.
+  package var reach: (expected: [String], met: [String]) {
     // Most commands have no packages.
-    for variation in applicable where variation != .packages {
-      reach.expect(ReachTally.variation + variation.rawValue)
+    var expected: [String] = applicable.filter { $0 != .packages }.map(\.rawValue)
+    if let latestDate, CalendarEdges.areLimited(after: date.time, by: latestDate) {
+      expected.append("dates after \(latestDate.day)")
     }
-    for (variation, _) in drawn where variation != .focus {
-      reach.count(ReachTally.variation + variation.rawValue)
-    }
-    guard let latestDate, CalendarEdges.areLimited(after: date.time, by: latestDate) else { return }
-    reach.expect("\(ReachTally.variation)dates after \(latestDate.day)")
+    let met: [String] = drawn.filter { $0.variation != .focus }.map(\.variation.rawValue)
+    return (expected.map { ReachTally.variation + $0 }, met.map { ReachTally.variation + $0 })
   }
 }
 
 extension Array {
   fileprivate subscript(cycling turn: UInt64) -> Element { self[Int(turn % UInt64(count))] }
-}
-
-extension ServerOptions {
-  /// These options with the machine that a seed draws; `choice` takes the place of the scenario's own.
-  func varied(for seed: UInt64, by choice: VariationChoice?) -> ServerOptions {
-    guard let variations else { return self }
-    let machine: VariedMachine = VariedMachine(
-      of: self, variations, by: choice ?? variations.choice, seed: seed)
-    var options: ServerOptions = self
-    options.machine = machine
-    options.plan.conditions = machine.conditions
-    options.plan.epoch += machine.conditions.dateShift.count
-    if case .testPrograms = clients { options.programs[programs.count - 1].suite = machine.suite }
-    return options
-  }
-}
-
-/// The machines that the seeds of a scenario with variations draw.
-package struct MachineDraws: Sendable {
-  package let variations: VariationOptions
-  @Boxed private var options: ServerOptions
-
-  /// Returns nil unless the scenario is one of real programs that asks for variations.
-  package init?(of scenario: Scenario) {
-    guard let options = try? ServerOptions(of: scenario), let variations = options.variations else {
-      return nil
-    }
-    self.variations = variations
-    self.options = options
-  }
-
-  package func round(of seed: UInt64) -> VariationRound {
-    VariationRound(of: seed, runsPerBoot: options.runsPerBoot)
-  }
-
-  package func machine(of seed: UInt64, by choice: VariationChoice) -> VariedMachine {
-    VariedMachine(of: options, variations, by: choice, seed: seed)
-  }
 }

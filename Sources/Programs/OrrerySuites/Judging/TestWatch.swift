@@ -1,13 +1,12 @@
 import Determinism
-import OrreryBase
-import OrreryTCP
+package import OrreryTCP
 import ProtocolKit
-import Supervisor
+package import Supervisor
 
 /// What a test program does in the last `ready_within` of its time, which tells a hang from slow progress.
 ///
 /// A finding blames the program, so every sign of life counts in its favour.
-struct TestWatch {
+package struct TestWatch {
   /// A timeout that is further away may be one long sleep, and not the pause of a loop that polls.
   private static let longestPause: Nanoseconds = .seconds(5)
   private static let mostPayloads: Int = 10_000
@@ -18,11 +17,11 @@ struct TestWatch {
   /// The digests of their payloads; only counted.
   private var payloads: SortedMap<UInt64, Bool> = SortedMap()
 
-  init(from survey: ProgramSurvey) {
+  package init(from survey: ProgramSurvey) {
     first = survey
   }
 
-  mutating func observe(_ segments: [Segment], hasWritten: Bool) {
+  package mutating func observe(_ segments: [Segment], hasWritten: Bool) {
     if hasWritten { self.hasWritten = true }
     for segment in segments where !segment.payload.isEmpty && payloads.count < Self.mostPayloads {
       messages += 1
@@ -31,13 +30,13 @@ struct TestWatch {
   }
 
   /// Whether a timer will wake it, so that its silence proves nothing; a runtime's housekeeping does not count.
-  func polls(until last: ProgramSurvey) -> Bool {
+  package func polls(until last: ProgramSurvey) -> Bool {
     max(first.longestWait, last.longestWait) > 0 || first.hasAlarm && last.hasAlarm
   }
 
   /// Why it may yet end by itself, as the rest of a sentence about it; nil if it hangs.
-  func signOfLife(
-    until last: ProgramSurvey, given traceback: Traceback, countingTimers: Bool = true
+  package func signOfLife(
+    until last: ProgramSurvey, tracebackHasTimeout: Bool = false, countingTimers: Bool = true
   ) -> String? {
     if last.output > first.output { return "still logs" }
     if hasWritten { return "still writes files" }
@@ -46,20 +45,6 @@ struct TestWatch {
     let isBeating: Bool = first.waitsForEver && last.waitsForEver && payloads.count * 4 <= messages
     if messages > 0, !isBeating { return "still talks to other nodes" }
     let sleeps: Bool = max(first.longestWait, last.longestWait) > Self.longestPause.count
-    return countingTimers && (sleeps || traceback.hasTimeout) ? "waits for a timer" : nil
-  }
-}
-
-extension ProgramSurvey {
-  /// What its threads wait in, as a clause; alike threads are counted.
-  var words: String {
-    guard waits.count > 1 else { return waits.first.map { "it waits in \($0)" } ?? "it computes" }
-    let kinds: [String] = waits.withoutRepeats
-    let counted: [String] = kinds.prefix(8).map { kind in
-      let count: Int = waits.count { $0 == kind }
-      return count == 1 ? kind : "\(kind) (\(count) threads)"
-    }
-    return
-      "its threads wait in \(Sentence.list(counted + (kinds.count > 8 ? ["other calls"] : [])))"
+    return countingTimers && (sleeps || tracebackHasTimeout) ? "waits for a timer" : nil
   }
 }

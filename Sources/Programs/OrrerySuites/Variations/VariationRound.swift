@@ -16,12 +16,12 @@ package struct VariationRound: Sendable {
   /// Of so many rounds of `length` seeds, all but the first may be focused.
   private static let roundsPerCycle: UInt64 = 3
   /// The number of seeds within which the focused ones share a start.
-  static let cycle: UInt64 = length * roundsPerCycle
+  package static let cycle: UInt64 = length * roundsPerCycle
 
   /// The number of the run's boot, which is zero for seed 1.
   private let number: UInt64
 
-  init(of seed: UInt64, runsPerBoot: UInt64) {
+  package init(of seed: UInt64, runsPerBoot: UInt64) {
     number = runsPerBoot > 1 ? seed / runsPerBoot : seed &- 1
   }
 
@@ -34,10 +34,10 @@ package struct VariationRound: Sendable {
   package var isOverloaded: Bool { number % Self.length == Self.length - 1 }
 
   /// The calm seed with which a campaign that has this run usually begins; its run is the suite's survey.
-  var surveySeed: UInt64 { number - number % Self.alignment &+ 1 }
+  package var surveySeed: UInt64 { number - number % Self.alignment &+ 1 }
 
   /// The seed of the start that this run shares if it is focused; nil if it always has a start of its own.
-  var sharedSeed: UInt64? {
+  package var sharedSeed: UInt64? {
     let place: UInt64 = number % Self.alignment % Self.cycle
     return place < Self.length || isCalm || isOverloaded ? nil : number - place &+ Self.length &+ 1
   }

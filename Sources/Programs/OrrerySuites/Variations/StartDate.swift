@@ -1,15 +1,21 @@
-import Supervisor
-import Text
+package import Supervisor
+package import Text
 
 /// The key `date` of `system.options`.
-struct StartDate: Sendable {
-  var time: CalendarTime = .usual
+package struct StartDate: Sendable {
+  package private(set) var time: CalendarTime = .usual
   /// If so it names time zero, and otherwise the start of the boot.
-  var hasTimeOfDay: Bool = false
+  package private(set) var hasTimeOfDay: Bool = false
+
+  package init() {}
+
+  fileprivate init(time: CalendarTime, hasTimeOfDay: Bool) {
+    (self.time, self.hasTimeOfDay) = (time, hasTimeOfDay)
+  }
 }
 
 extension StrictValue {
-  func startDate() throws(ScenarioError) -> StartDate {
+  package func startDate() throws(ScenarioError) -> StartDate {
     let text: String = try string()
     guard let time = CalendarTime(text) else {
       let years: ClosedRange<Int> = CalendarTime.years

@@ -1,7 +1,7 @@
 import Supervisor
 import Testing
 
-@testable import OrreryServers
+@testable import OrrerySuites
 
 struct VariationRoundTests {
   private let ofMachine = Variation.allCases.filter { !$0.isRandomSource && $0 != .focus }

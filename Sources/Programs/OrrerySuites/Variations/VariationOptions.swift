@@ -1,7 +1,7 @@
 package import Determinism
 package import ProtocolKit
 package import Supervisor
-import Text
+package import Text
 
 /// The key `variations` of `system.options`, by which each seed draws the machine on which the programs run.
 package struct VariationOptions: Sendable {
@@ -18,7 +18,7 @@ package struct VariationOptions: Sendable {
   /// The larger budget of one seed in eight; nil if no seed has one.
   private(set) var overload: Nanoseconds?
 
-  init(_ section: inout StrictObject) throws(ScenarioError) {
+  package init(_ section: inout StrictObject) throws(ScenarioError) {
     let varied: [Variation] =
       try section.optional("vary", otherwise: "all variations")?.variations() ?? Variation.allCases
     let pinned: [Variation] = try section.optional("pin")?.variations() ?? []
@@ -27,22 +27,32 @@ package struct VariationOptions: Sendable {
     stallBudget = try section.value("stall_budget", default: .duration(stallBudget)).stallLength()
     overload = try section.optional("overload")?.stallLength()
     choice.stalls = try section.optional("stalls")?.list { (value) throws(ScenarioError) in
-      guard let stall = FixedStall(try value.text()) else {
+      guard let stall = FixedStall(try value.string()) else {
         throw value.failure(
           "a stall is a key and a length",
           hint: "copy it from a replay command, such as 9f3a1c2b70:4ms")
       }
       return stall
     }
-    choice.tests =
-      try section.optional("tests")?.list { (name) throws(ScenarioError) in try name.text() } ?? []
-    choice.faultedTests = try section.optional("faults_in")?.words()
+    choice.tests = try section.optional("tests")?.testNames() ?? []
+    choice.faultedTests = try section.optional("faults_in")?.testNames()
   }
 }
 
 extension StrictValue {
   fileprivate func variations() throws(ScenarioError) -> [Variation] {
     try list { (name) throws(ScenarioError) in try name.choice(of: "variation") }
+  }
+
+  /// A name may become an argument of the runner.
+  fileprivate func testNames() throws(ScenarioError) -> [String] {
+    try list { (value) throws(ScenarioError) in
+      let name: String = try value.string()
+      guard !name.isEmpty, !name.utf8.contains(0) else {
+        throw value.failure("\(value.label) must not be empty, or contain a null character")
+      }
+      return name
+    }
   }
 
   fileprivate func stallLength() throws(ScenarioError) -> Nanoseconds {

@@ -1,30 +1,30 @@
 import Determinism
 import OrreryRunners
-import ProtocolKit
-import Supervisor
+package import ProtocolKit
+package import Supervisor
 
 /// What a focused run of a suite consists of, as one calm run of all tests (the survey) has shown.
 ///
 /// Races need many schedules, and only tests with threads or timers have them. A focused run therefore begins at a
 /// snapshot of the runner after its collection, on the usual machine, and leaves out the other tests.
-struct SuiteFocus: Sendable {
+package struct SuiteFocus: Sendable {
   /// What a test costs apart from its system calls, and what restoring a snapshot does, both counted in calls.
   private static let (callsPerTest, callsPerRestore): (Int, Int) = (20, 3_000)
   /// A focused run must be this many times cheaper than a whole one, since it tries no other machine.
   private static let leastGain: Int = 2
 
   /// The selected tests that have passed in the survey, by their names in the log.
-  private(set) var passing: [TestName] = []
+  package private(set) var passing: [TestName] = []
   /// The selected tests that have failed or were skipped there.
   private var others: [TestName] = []
   /// The tests that do not run, by their names in the results.
-  private(set) var leftOut: [TestName] = []
+  package private(set) var leftOut: [TestName] = []
 
   /// The tests that run; empty for all.
   var selection: [TestName] { passing + others }
 
   /// Returns nil if no test depends on the schedule, or if focused runs would save too little.
-  init?(of results: [TestResult], doing uses: [TestUse], canSelect: Bool) {
+  package init?(of results: [TestResult], doing uses: [TestUse], canSelect: Bool) {
     var byName: SortedMap<String, (calls: Int, dependsOnSchedule: Bool)> = SortedMap()
     for use in uses {
       guard let name = use.name else { continue }
@@ -54,7 +54,7 @@ struct SuiteFocus: Sendable {
   }
 
   /// The results of the tests that a run has left out; a runner may have run some of them all the same.
-  func omissions(beside results: [TestResult]) -> [TestResult] {
+  package func omissions(beside results: [TestResult]) -> [TestResult] {
     var seen: SortedMap<TestName, Bool> = SortedMap()
     for result in results { seen[result.id] = true }
     return leftOut.filter { !seen.contains(key: $0) }.map { test in
@@ -72,7 +72,7 @@ extension SuiteFocus {
   private static let head: String = "focus"
   private static let (passed, other, dropped): (String, String, String) = ("+", "?", "-")
 
-  init?(lines: [String]) {
+  package init?(lines: [String]) {
     guard lines.first == Self.head else { return nil }
     let tests = { (mark: String) -> [TestName] in
       lines.filter { $0.utf8.starts(with: mark.utf8) }.map {
@@ -82,7 +82,7 @@ extension SuiteFocus {
     (passing, others, leftOut) = (tests(Self.passed), tests(Self.other), tests(Self.dropped))
   }
 
-  var lines: [String] {
+  package var lines: [String] {
     [Self.head] + passing.map { Self.passed + $0.selector }
       + others.map { Self.other + $0.selector }
       + leftOut.map { Self.dropped + $0.selector }

@@ -1,10 +1,9 @@
-import Supervisor
 import Text
 
 /// Tests that start containers, which no node can; such a failure says nothing about the test.
-enum MissingDocker {
+package enum MissingDocker {
   /// What Testcontainers says in Java, Node.js, Python, Go, .NET and Rust, and what Docker's client says.
-  static let signs: [String] = [
+  package static let signs: [String] = [
     "Could not find a valid Docker environment", "attempts to find a Docker environment failed",
     "Could not find a working container runtime strategy", "No Docker client strategy found",
     "Error while fetching server API version", "rootless Docker not found",
@@ -17,10 +16,10 @@ enum MissingDocker {
   /// Whether a text has one of the signs.
   static func isMentioned(in text: String?) -> Bool { signs.contains { text?.has($0) == true } }
 
-  /// Says why the run of a node is undecided; `tests` lists those that need Docker, if they are known.
-  static func doubt(about node: HostedNode, tests: String?) -> String {
+  /// Says why a run is undecided; `tests` lists those that need Docker, if they are known.
+  static func doubt(about program: SuiteProgram, tests: String?) -> String {
     let remedy: String =
-      node.program.layout.workspace == nil
+      !program.hasWorkspace
       ? "make each container a role with publish" : "start the servers with --with instead"
     let names: String = tests.map { " (\($0))" } ?? ""
     return
