@@ -2,6 +2,7 @@
 import subprocess
 
 import pytest
+from runner_suites import needs
 from test_refusals import run
 
 PROGRAM = """#include <pthread.h>
@@ -44,3 +45,11 @@ def test_a_report_that_is_meant_for_a_file_is_seen(lab, sanitizer, variable, kin
 def test_other_errors_are_no_reports(lab):
     lab.write("log.txt", "panic: runtime error: nil\n12:00:01: runtime error: nil\nWARNING: ThreadSanitizer: layout\n")
     run(lab, ["/bin/cat", "log.txt"], 0)
+
+
+@needs("valgrind")
+@pytest.mark.parametrize("size, code, words", [(4, 0, "0 errors from 0 contexts"), (3, 1, "Invalid write of size 1")])
+def test_valgrind_runs_a_program_and_finds_only_its_errors(lab, size, code, words):
+    lab.write("t.c", f"#include <stdlib.h>\nint main() {{ char *block = malloc({size}); block[3] = 1; free(block); }}")
+    subprocess.run("gcc -w t.c -o t".split(), cwd=lab.folder, check=True)
+    assert words in lab.orrery("test --replay 0x1 -- valgrind --error-exitcode=1 ./t", code, PATH="/usr/bin:/bin")
