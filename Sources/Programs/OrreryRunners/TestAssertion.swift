@@ -147,11 +147,16 @@ package struct TestAssertion {
         SourceLine($0.line, of: secrets.masking($0.file))
       }
     }
+    // The messages that a test of Go has logged earlier are no frames of its last one.
+    let logged: [String]? = GoTest.lastLogged(in: section).flatMap {
+      $0.after(": ") == text ? [$0] : nil
+    }
+    let lines: [String] = logged ?? Array(report)
     // In a workspace, many runners give the user's files absolute paths too.
     place =
-      innermost(report.compactMap(Self.location))
+      innermost(lines.compactMap(Self.location))
       ?? innermost(
-        report.flatMap(Self.sourceLines).filter {
+        lines.flatMap(Self.sourceLines).filter {
           !Self.libraryFolders.contains(where: $0.file.has)
         })
     message = secrets.masking(text).clipped(to: Self.longestMessage)

@@ -248,12 +248,12 @@ package struct TestResults {
       )
     }
     let reports: [TestAssertion.Report] = search.latest?.reports ?? []
-    let reported: TestAssertion? = reports.filter { report in
-      guard let owner = names.owner(ofLine: log.droppedLines + report.index + 1) else {
-        return true
-      }
-      return owner == id || names.isGoTest(id) && GoTest.isSubtest(owner, of: id)
-    }.best
+    let reported: TestAssertion? =
+      lastLogged(by: id, among: reports)
+      ?? reports.filter { report in
+        guard let owner = names.owner(ofLine: heading(of: report)) else { return true }
+        return owner == id || names.isGoTest(id) && GoTest.isSubtest(owner, of: id)
+      }.best
     let assertion: TestAssertion? =
       search.reasons[id].map { TestAssertion($0, hiding: log.secrets) } ?? reported
       ?? facts[id]?.reason.map { TestAssertion($0, hiding: log.secrets) }
@@ -267,6 +267,18 @@ package struct TestResults {
       ?? facts[id]?.span
     test.refusals = span.flatMap { log.timeline?.refusals(during: $0) }
     return Failure(test: test, assertion: assertion, span: span?.withWholeFirstStep)
+  }
+
+  /// What a test of Go has last logged before its failure; its output has a part for each time that it went on.
+  private func lastLogged(by id: TestID, among reports: [TestAssertion.Report]) -> TestAssertion? {
+    guard names.isGoTest(id), let end = failureLines[id]?.first else { return nil }
+    return reports.last { heading(of: $0) < end && names.owner(ofLine: heading(of: $0)) == id }?
+      .assertion
+  }
+
+  /// The number of a report's first line.
+  private func heading(of report: TestAssertion.Report) -> Int {
+    log.droppedLines + report.index + 1
   }
 }
 

@@ -61,7 +61,10 @@ extension GoTest {
     result(in: text).flatMap { $0.verdict == "FAIL" ? $0.name : nil }
   }
 
-  static func isHeading(_ line: String) -> Bool { line.hasPrefix("=== RUN") }
+  /// Whether a line says whose messages follow.
+  static func isHeading(_ line: String) -> Bool {
+    ["=== RUN", "=== CONT ", "=== NAME "].contains(where: line.hasPrefix)
+  }
 
   static func timingHints(in line: OutputLine) -> [TimingHint] {
     if line.text.hasPrefix("=== RUN") { return [.boundary] }
@@ -73,8 +76,11 @@ extension GoTest {
   }
 
   /// The last message that a test has logged in its report, without the file and line.
-  static func message(in lines: [String]) -> String? {
-    lines.last { $0.has("_test.go:") }?.after(": ")
+  static func message(in lines: [String]) -> String? { lastLogged(in: lines)?.after(": ") }
+
+  /// The line with which a test has logged its last message, and which begins with the place of that call.
+  static func lastLogged(in lines: [String]) -> String? {
+    lines.last { $0.has("_test.go:") }?.trimmed
   }
 
   static func boundary(in line: LiveLine) -> TestBoundary? {
