@@ -97,6 +97,28 @@ def test_each_way_of_failing_has_its_seed_and_a_parent_is_not_counted_beside_its
     assert re.search("too slow.*? --replay 0x1 ", text) and re.search("wrong count.*? --replay 0x3 ", text)
 
 
+def test_progress_and_replays_name_a_failed_subtest_and_not_its_parent(lab):
+    lab.write("suite.sh", """
+        echo '=== RUN   TestA'; echo '=== RUN   TestA/one'; echo '    a_test.go:7: lost'
+        echo '--- FAIL: TestA (0.00s)'; echo '    --- FAIL: TestA/one (0.00s)'; echo FAIL; exit 1""")
+    progress = lab.orrery("test --jobs 1 --runs 1 --seed 1 --control off -- sh suite.sh", 1, PATH=PATH)
+    assert re.findall(r"NEW +\S+ (\S+)", progress) == ["TestA/one"] and "fails TestA/one; repeating" in progress
+    replay = lab.orrery("test --replay 0x1 -- sh suite.sh", 1, PATH=PATH)
+    assert "TestA/one failed" in replay and "TestA failed" not in replay
+
+
+@pytest.mark.parametrize("switch", ["CONT", "NAME"])
+def test_each_parallel_test_of_go_has_its_own_last_message_and_that_line(lab, switch):
+    text = shell(lab, f"""
+        echo '=== RUN   TestP'; echo '    a_test.go:3: starting'; echo '=== PAUSE TestP'
+        echo '=== RUN   TestQ'; echo '=== PAUSE TestQ'; echo '=== CONT  TestP'; echo '=== CONT  TestQ'
+        echo '    a_test.go:20: waiting'; echo '    a_test.go:21: too late'
+        echo '=== {switch}  TestP'; echo '    a_test.go:9: too early'
+        echo '--- FAIL: TestP (0.00s)'; echo '--- FAIL: TestQ (0.00s)'; echo FAIL; exit 1""", 1, "--runs 1 --seed 1")
+    assert "TestP failed in its one run too early (a_test.go:9)" in text
+    assert "TestQ failed in its one run too late (a_test.go:21)" in text
+
+
 def test_a_command_that_fails_after_a_refusal_is_undecided(lab):
     text = shell(lab, "python3 -Sc 'import _socket; _socket.socket(17, 3)'", 2, "--runs 1 --seed 1")
     assert re.match(r"inconclusive.* undecided in 1 run: Orrery refused AF_PACKET ", text)

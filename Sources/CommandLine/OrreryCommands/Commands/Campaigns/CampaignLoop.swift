@@ -181,7 +181,9 @@ struct CampaignLoop {
       of: reruns.verifying(outcome, of: file), in: run)
     guard file.runsServers, outcome.finding != nil else { return new }
     servers.add(outcome, of: file, founding: new)
-    if let first = new.first { progress.announce(unchecked: first.example) }
+    if let first = new.first(where: { !$0.example.isToldBySubtest }) {
+      progress.announce(unchecked: first.example)
+    }
     return []
   }
 }

@@ -95,8 +95,8 @@ struct CampaignProgress {
     if context.options.wantsJSON {
       context.print(StableJSON.line(CampaignReport.FindingRecord(group, replay: replay)))
     }
-    guard !context.options.isQuiet else { return }
     let example = group.example
+    guard !context.options.isQuiet, !example.isToldBySubtest else { return }
     StandardError.writeVerbatim(line.clear())
     let run: String =
       example.knownSeed.map { "\(RunReference(scenario: group.scenario, seed: $0))" }
@@ -150,14 +150,15 @@ struct CampaignProgress {
       }
       ?? TextLayout.counted(result.runs, noun: "run")
     let rest = extent.deadline.map { "  \(Int(max(0, $0.timeIntervalSince(now)))) s left" } ?? ""
+    let findings: Int = result.groups.count { !$0.example.isToldBySubtest }
     if let cluster, now.timeIntervalSince(lastRun.end) >= Self.slowRun {
-      let found: String = result.groups.isEmpty ? "" : "findings \(result.groups.count)  "
+      let found: String = findings == 0 ? "" : "findings \(findings)  "
       return "\(clock)  \(runs)  \(found)\(cluster)"
     }
     let behaviours: Int = result.behaviours.count
     return "\(clock)  \(runs) (\(rate))  "
       + (behaviours == 0 ? "" : "behaviours \(TextLayout.grouped(behaviours))  ")
-      + "findings \(result.groups.count)\(rest)"
+      + "findings \(findings)\(rest)"
   }
 
   private var clock: String { RunProgress.clock }

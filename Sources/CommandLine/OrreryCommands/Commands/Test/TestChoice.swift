@@ -21,11 +21,9 @@ struct TestChoice {
     (self.name, self.outcome) = (name, outcome)
     let findings: [Finding] = outcome.findings
     guard let name else {
-      // A test of Go also fails with its subtest, whose story says more.
       finding =
-        findings.first { $0.signature == signature } ?? findings.first {
-          $0.subject?.test?.hasFailedSubtest != true
-        } ?? findings.first
+        findings.first { $0.signature == signature } ?? findings.first { !$0.isToldBySubtest }
+        ?? findings.first
       result = nil
       return
     }
@@ -93,6 +91,9 @@ struct TestChoice {
 }
 
 extension Finding {
+  /// Whether this is the failure of a test of Go that fails with its subtest, whose finding says more.
+  var isToldBySubtest: Bool { subject?.test?.hasFailedSubtest == true }
+
   /// The names that the failed test, or the tests which a hang has interrupted, have in the run's results.
   fileprivate var testNames: [String] {
     let own: [TestName?] = [subject?.test?.reportName, subject?.test?.logName]

@@ -81,7 +81,9 @@ struct TestReplayText {
   }
 
   private func writeOtherFailures() {
-    let others: [Finding] = outcome.findings.filter { $0.signature != choice.finding?.signature }
+    let others: [Finding] = outcome.findings.filter {
+      $0.signature != choice.finding?.signature && !$0.isToldBySubtest
+    }
     let hint: [String] =
       others.contains { $0.subject?.test != nil || $0.subject?.interruption != nil }
       ? ["--test NAME tells the story of such a test"] : []
