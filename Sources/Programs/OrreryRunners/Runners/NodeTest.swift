@@ -45,6 +45,8 @@ struct NodeTest: Runner {
       (nextRepeated, hasOwnDuration) = (end == nil ? nil : 0, false)
     } else if let sign = Self.signs.first(where: { text.following($0.sign) != nil }) {
       let title: Title = Title(text.following(sign.sign) ?? "")
+      // gotestsum gives a package the same signs, with two spaces after them and whole milliseconds.
+      if text.hasPrefix(sign.sign + " "), title.duration?.has(".") == false { return }
       if nextRepeated != nil {
         guard line.indentation == 0, title.skipReason == nil else { return }
         if sign.status == .failed, repeats(title.name, at: line) { return transcript.extendRun() }
