@@ -6,6 +6,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import time
 from pathlib import Path
 from xml.etree import ElementTree
@@ -42,10 +43,81 @@ def test_what_fails_only_there_is_a_finding_without_a_seed_in_every_format(lab):
     assert judge(lab, ONLY_NATIVE, 0, "--control off")[0]["real"] == "always_passes"
 
 
-def test_sys_is_empty_there_and_a_failure_that_names_it_is_no_finding(lab):
-    judge(lab, f'{SIMULATED} || test -z "$(ls /sys)"', 0)
-    _, summary = judge(lab, "cat /sys/devices/system/cpu/online", 0)
-    assert "its sandbox does not have" in caveats(summary)
+def natively(lab, program):
+    """Requires that a Python program comes to its end in the control run."""
+    lab.write("t.py", program + "\nraise SystemExit(7)")
+    [finding] = judge(lab, f"{SIMULATED} || python3 -S t.py", 1)[1]["findings"]
+    assert "exited with code 7" in finding["detail"]
+
+
+def test_sys_shows_the_machine_and_the_sandboxs_own_network(lab):
+    natively(lab, f"""import os, socket
+assert open("/sys/devices/system/cpu/online").read() == {Path("/sys/devices/system/cpu/online").read_text()!r}
+assert sorted(os.listdir("/sys/fs/cgroup")) == {sorted(os.listdir("/sys/fs/cgroup"))}
+shown = {{name for name in os.listdir("/sys/class/net") if os.path.isdir("/sys/class/net/" + name)}}
+assert shown == {{name for _, name in socket.if_nameindex()}}""")
+
+
+def test_the_kernels_settings_are_read_only(lab):
+    natively(lab, """import os
+mounts = [line.split() for line in open("/proc/self/mounts")]
+assert all(os.statvfs(mount[1]).f_flag & os.ST_RDONLY for mount in mounts if mount[1].startswith("/sys"))
+assert not os.access("/proc/sys/vm/swappiness", os.W_OK) and not os.access("/proc/sysrq-trigger", os.W_OK)""")
+
+
+def test_it_has_the_files_of_dev_proc_and_sys_that_a_simulated_run_has(lab):
+    paths = """/dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/shm /dev/fd/1 /dev/stdin /dev/stderr
+        /proc/cpuinfo /proc/meminfo /proc/stat /proc/self/status /proc/self/cgroup /proc/net/dev
+        /proc/sys/kernel/random/boot_id /sys/devices/system/cpu/possible"""
+    script = f"for path in {' '.join(paths.split())}; do test -e $path || exit 1; done; echo whole >/dev/stdout"
+    assert "control run" not in caveats(judge(lab, script, 0)[1])
+
+
+RENAMING = {
+    "conftest.py": """def pytest_runtest_logreport(report):
+    if report.when == "call":
+        print("\\n" + report.nodeid.replace("test_", "it_"), report.outcome.upper())
+""",
+    "test_m.py": """import os
+def test_known(): assert 1 == 2
+def test_new(): assert "ORRERY_SEED" in os.environ
+def test_sees_no_hook(): assert "orrery" not in os.environ.get("PYTHONPATH", "")
+"""}
+
+
+def test_hooks_give_tests_the_names_of_simulated_runs(lab):
+    answer = run_suite(lab, {**RENAMING, "t.sh": f"{sys.executable} -m pytest -qq -s -rN --tb=no"}, "sh t.sh")
+    assert {test["name"]: test["outcome"] for test in answer.summary["tests"]} == {
+        "test_m.py::test_known": "always_fails", "test_m.py::test_new": "fails_in_control_run",
+        "test_m.py::test_sees_no_hook": "always_passes"}
+
+
+@pytest.mark.parametrize("command, name, text, known, new", [
+    pytest.param("mocha -R min t.js", "t.js", """const assert = require("assert");
+it("known", () => assert(false)); it("new", () => assert(process.env.ORRERY_SEED));""",
+                 "known", "new", marks=pytest.mark.skipif(not shutil.which("mocha"), reason="not installed: mocha")),
+    pytest.param("rspec -o /dev/null t.rb", "t.rb", """RSpec.describe("a") do
+  it("known") { raise "no" }
+  it("new") { ENV.fetch("ORRERY_SEED") }
+end""", "a known", "a new", marks=pytest.mark.skipif(not shutil.which("rspec"), reason="not installed: rspec")),
+], ids=["mocha", "rspec"])
+@pytest.mark.slow
+def test_hooks_load_behind_a_script(lab, command, name, text, known, new):
+    answer = run_suite(lab, {name: text, "t.sh": command + " >log; exit"}, "sh t.sh", NODE_PATH="/usr/share/nodejs")
+    assert {test["name"]: test["outcome"] for test in answer.summary["tests"]} == {
+        known: "always_fails", new: "fails_in_control_run"}
+
+
+def test_the_line_of_a_failed_package_in_gotestsum_is_no_test(lab):
+    tests, _ = judge(lab, f"""{SIMULATED} && echo '✖  .' || echo '✖  . (15ms)'
+        printf '=== FAIL: . TestPay (0.00s)\\nDONE 1 tests, 1 failure in 1.191s\\n'; exit 1""", 1)
+    assert tests == {"TestPay": "always_fails"}
+
+
+def test_a_failure_that_only_the_control_run_names_counts_beside_a_known_one(lab):
+    tests, _ = judge(lab, f"""echo 1..1; {SIMULATED} && echo 'not ok 1 - known' && exit 1
+        echo 'not ok 1 - new'; exit 1""", 1)
+    assert tests == {"known": "always_fails", "new": "fails_in_control_run"}
 
 
 @pytest.mark.parametrize("option", ["--write-baseline", "--results"])
@@ -97,7 +169,7 @@ for place in [{servers[0].getsockname()!r}, "{outside}/s", "s", "/scenario/s"]:
 for path in ["data", "/scenario/data", "{outside}/new", "{outside}/pipe"]:
     with contextlib.suppress(OSError):
         os.write(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_NONBLOCK), b"lost")
-assert open("data").read() == "lost" and [name for _, name in socket.if_nameindex()] == ["lo"]
+assert open("data").read() == "lost" and len(open("/proc/net/route").readlines()) == 1
 os.openpty(), socket.socket().bind((socket.gethostname(), 0))
 raise SystemExit(7)""")
     summary = judge(lab, f"{SIMULATED} || python3 -S t.py", 1, OUTSIDE=str(outside))[1]
@@ -143,10 +215,48 @@ def test_it_ends_with_orrery_and_is_made_again_on_resuming(lab, number, code):
     assert "code 4" in shell(lab, f"{TEST} {options} --resume -- sh t.sh", NAP="")
 
 
-@pytest.mark.parametrize("words", ["connect: Network is unreachable", "KeyError: ORRERY_CONTROL"])
-def test_a_failure_for_lack_of_what_the_sandbox_withholds_is_a_caveat(lab, words):
-    summary = judge(lab, f"{SIMULATED} && exit; echo '{words}'; exit 1", 0)[1]
-    assert not summary["findings"] and "in the control run, the command failed" in caveats(summary)
+def trying(statement):
+    """A command that fails without a word if a statement of Python does."""
+    return f"python3 -S -c 'import os, socket; {statement}' 2>/dev/null"
+
+
+# The sandbox's network has no route, so none of these leaves it.
+@pytest.mark.parametrize("statement", [
+    'socket.create_connection(("192.0.2.7", 80))', 'socket.create_connection(("2001:db8::7", 80))',
+    'socket.getaddrinfo("host.invalid", 80)'], ids=["IPv4", "IPv6", "name"])
+def test_a_failure_after_an_attempt_to_reach_the_network_is_a_caveat(lab, statement):
+    summary = judge(lab, f"{SIMULATED} || {trying(statement)}", 0)[1]
+    assert not summary["findings"] and "the command failed after an attempt to reach the network" in caveats(summary)
+
+
+def test_words_about_the_network_and_a_closed_port_excuse_nothing(lab):
+    closed = trying('socket.create_connection(("localhost", 1))')
+    summary = judge(lab, f"{SIMULATED} && exit; {closed}; echo 'connect: Network is unreachable'; exit 1", 1)[1]
+    assert "seed" not in summary["findings"][0]
+
+
+def test_a_failure_before_a_lack_counts(lab):
+    lookup = trying('socket.getaddrinfo("host.invalid", 80)')
+    tests, summary = judge(lab, f"""echo 1..3
+        {SIMULATED} && printf 'ok 1 - early\\nok 2 - between\\nok 3 - late\\n' && exit
+        echo 'not ok 1 - early'; echo 'ok 2 - between'; head -c 200000 /dev/zero | tr '\\0' '\\n'
+        {lookup}; echo 'not ok 3 - late'; exit 1""", 1)
+    assert tests == {"early": "fails_in_control_run", "between": "always_passes", "late": "always_passes"}
+    assert "late failed after an attempt" in caveats(summary)
+
+
+def test_a_failure_in_a_full_sandbox_is_a_caveat(lab):
+    summary = judge(lab, f"{SIMULATED} || head -c 9000000 /dev/zero >/tmp/big 2>&-", 0, "--limit tmp=4MiB")[1]
+    assert "the command failed after its sandbox had run short of space" in caveats(summary)
+
+
+def test_a_failure_for_lack_of_the_control_interface_is_a_caveat_and_hides_no_other(lab):
+    steer = trying('socket.create_connection((os.environ["ORRERY_CONTROL"][7:].split(":")[0], 80))')
+    tests, summary = judge(lab, f"""echo 1..2; test $$ -gt 1000 && printf 'ok 1 - steers\\nok 2 - real\\n' && exit
+        if test -n "$ORRERY_CONTROL"; then {steer}; echo 'ok 1 - steers'; else echo 'not ok 1 - steers'; fi
+        echo 'not ok 2 - real'; exit 1""", 1)
+    assert tests == {"steers": "always_passes", "real": "fails_in_control_run"}
+    assert "steers failed likely for lack of ORRERY_CONTROL" in caveats(summary)
 
 
 @pytest.mark.parametrize("name", ["backend/deep/.env", "../home/.config/tool/hosts.yml"])

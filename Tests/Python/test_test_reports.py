@@ -44,6 +44,34 @@ def test_each_report_points_to_the_failed_test(lab):
 
 
 @pytest.mark.slow
+def test_junit_has_the_simulated_time_of_each_test(lab):
+    lab.write("test_cart.py", SUITE)
+    campaign(lab, "--runs 1 --control off --junit j.xml", "python3 -m unittest")
+    cases = ElementTree.parse(lab.folder / "j.xml").iter("testcase")
+    assert {case.get("name").split()[0]: round(float(case.get("time")), 1) for case in cases} == {
+        "test_adds": 1.5, "test_total": 0, "test_day": 0}
+
+
+def test_stored_results_have_the_class_of_each_error(lab):
+    lab.write("test_cart.py", """import json, os, unittest
+class Cart(unittest.TestCase):
+    def test_parses(self): json.loads("")
+    def test_seed(self): os.environ["ORRERY_SEED"]
+""")
+    campaign(lab, "--runs 1 --results r.jsonl", "python3 -m unittest")
+    classes = {}
+
+    def note(fields):
+        if "errorClass" in fields:
+            classes[fields["name"].split()[0]] = fields["errorClass"]
+        return fields
+
+    for line in (lab.folder / "r.jsonl").read_text().splitlines():
+        json.loads(line, object_hook=note)
+    # The second fails only in the control run.
+    assert classes == {"test_parses": "json.decoder.JSONDecodeError", "test_seed": "KeyError"}
+
+
 def test_the_job_summary_names_the_cause(lab):
     lab.write("test_cart.py", SUITE)
     campaign(lab, "--runs 8 --vary time-zone --stalls none", "python3 -S -m unittest test_cart.Cart.test_day",

@@ -167,10 +167,41 @@ static pid_t start(const struct plan *plan, volatile struct failure *failure) {
   return child;
 }
 
+static int attach_tree(int tree, const char *path) {
+  return syscall(/* move_mount */ 429, tree, "", AT_FDCWD, path, /* MOVE_MOUNT_F_EMPTY_PATH */ 4);
+}
+
+/// Returns a detached, read-only `/sys` with the interfaces of the caller's network and the machine's cgroups, or -1.
+///
+/// Linux mounts a sysfs only where one is in plain view. A space has covered the machine's, so this comes before
+/// entering that, and leaves the caller in a mount namespace of its own.
+static int detach_sysfs(void) {
+  const int whole_copy = /* OPEN_TREE_CLONE */ 1 | /* AT_RECURSIVE */ 0x8000 | O_CLOEXEC;
+  unsigned long sealed[4] = {/* MOUNT_ATTR_RDONLY */ 1, 0, MS_PRIVATE};
+  if (unshare(CLONE_NEWNS) || mount(0, "/", 0, MS_REC | MS_PRIVATE, 0)) return -1;
+  int groups = syscall(/* open_tree */ 428, AT_FDCWD, "/sys/fs/cgroup", whole_copy);
+  if (mount("sysfs", "/sys", "sysfs", MS_RDONLY | MS_NOSUID | MS_NODEV | MS_NOEXEC, 0)) return -1;
+  if (groups >= 0 && attach_tree(groups, "/sys/fs/cgroup")) return -1;
+  if (syscall(/* mount_setattr */ 442, AT_FDCWD, "/sys", /* AT_RECURSIVE */ 0x8000, sealed, sizeof sealed)) return -1;
+  return syscall(/* open_tree */ 428, AT_FDCWD, "/sys", whole_copy);
+}
+
+/// The machine's root may change the kernel's settings without any capability, so for that user they are read-only.
+static int seal_settings(void) {
+  const char *paths[] = {"/proc/sys", "/proc/sysrq-trigger"};
+  if (access("/proc/sys/vm/drop_caches", W_OK)) return 0;
+  for (int place = 0; place < 2; place++)
+    if (orrery_attach(&(struct orrery_mount){paths[place], paths[place], orrery_read_only}) && errno != ENOENT)
+      return -1;
+  return 0;
+}
+
 /// Process 1 of an untraced program's sandbox makes the mounts, and starts the program as its child.
-static pid_t start_untraced(const struct plan *plan, volatile struct failure *failure) {
+static pid_t start_untraced(const struct plan *plan, int sysfs, volatile struct failure *failure) {
   const char *step = prctl(PR_SET_PDEATHSIG, SIGKILL) ? "prctl" : setsid() < 0 ? "setsid" : 0;
   if (!step) step = make_namespaces(plan->sandbox, node_namespaces & ~CLONE_NEWNET);
+  if (!step && attach_tree(sysfs, "/sys")) step = "move_mount";
+  if (!step && seal_settings()) step = "mount";
   // No supervisor refuses `mount` here, so even a node's root gets no capabilities.
   if (!step && (prctl(PR_SET_SECUREBITS, SECBIT_NOROOT) || prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0))) step = "prctl";
   if (step) return *failure = (struct failure){step, errno}, -1;
@@ -188,16 +219,18 @@ static pid_t start_untraced(const struct plan *plan, volatile struct failure *fa
 }
 
 /// The life of that process 1, which is a copy of a process with threads: async-signal-safe calls only.
-static _Noreturn void be_process_one(const struct plan *plan, int report) {
+static _Noreturn void be_process_one(const struct plan *plan, int sysfs, int report) {
   volatile struct failure failure = {0, 0};
-  pid_t program = start_untraced(plan, &failure), ended = 0;
+  pid_t program = start_untraced(plan, sysfs, &failure), ended = 0;
   struct orrery_ending ending = {failure.step, failure.code};
   dup2(report, 0);
   orrery_syscall(/* close_range */ 436, 1, ~0U, 0, 0, 0, 0);
   // A parent that has died before `PR_SET_PDEATHSIG` has left the pipe without a reader.
   if (poll(&(struct pollfd){.fd = 0}, 1, 0)) _exit(1);
   while (!ending.step && ended != program && ended >= 0) ended = waitpid(-1, &ending.code, __WALL);
-  _exit(write(0, &ending, sizeof ending) < 0);
+  if (write(0, &ending, sizeof ending) < 0) _exit(1);
+  // The caller reads the network's counters through this process, and then kills it.
+  for (;;) pause();
 }
 
 /// Only a child can enter the namespaces. It makes process 1 as its sibling, so that the caller can wait for that.
@@ -212,11 +245,13 @@ int orrery_spawn_untraced(const char *path, char *const *words, char *const *env
   pthread_sigmask(SIG_SETMASK, &all, &before);
   pid_t child = vfork();
   if (child == 0) {
-    if (setns(outer->user, CLONE_NEWUSER) || setns(network, CLONE_NEWNET) || orrery_enter(&sandbox->space))
-      failure = (struct failure){"setns", errno};
+    int sysfs = -1;
+    if (setns(outer->user, CLONE_NEWUSER) || setns(network, CLONE_NEWNET)) failure = (struct failure){"setns", errno};
+    else if ((sysfs = detach_sysfs()) < 0) failure = (struct failure){"the mount of /sys", errno};
+    else if (orrery_enter(&sandbox->space)) failure = (struct failure){"setns", errno};
     else if ((first = syscall(SYS_clone, CLONE_PARENT | CLONE_NEWPID | SIGCHLD, 0, 0, 0, 0)) < 0)
       failure = (struct failure){"clone", errno};
-    if (first == 0) be_process_one(&plan, report);
+    if (first == 0) be_process_one(&plan, sysfs, report);
     _exit(0);
   }
   if (child < 0) failure = (struct failure){"vfork", errno};

@@ -6,6 +6,7 @@
 
 #ifdef __linux__
 #include <fcntl.h>
+#include <linux/sockios.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <sched.h>
@@ -83,11 +84,22 @@ static const char *make_space(const struct errand *errand) {
   return (errand->made->folder = open(errand->path, O_RDONLY | O_CLOEXEC)) < 0 ? "open" : 0;
 }
 
+static int raise_interface(int link, const char *name) {
+  struct ifreq request = {.ifr_flags = IFF_UP};
+  strcpy(request.ifr_name, name);
+  return ioctl(link, SIOCSIFFLAGS, &request);
+}
+
 /// Brings the loopback up, and gives it each address under a label of its own.
-static int raise_loopback(int link, const uint32_t *addresses, int count) {
-  if (ioctl(link, SIOCSIFFLAGS, &(struct ifreq){.ifr_name = "lo", .ifr_flags = IFF_UP})) return -1;
+///
+/// The last is that of the tests, which have an `eth0` in a simulated run. Here that is a bridge without ports, if the
+/// kernel has bridges.
+static int raise_interfaces(int link, const uint32_t *addresses, int count) {
+  if (raise_interface(link, "lo")) return -1;
+  int has_ethernet = !ioctl(link, SIOCBRADDBR, (char[IFNAMSIZ]){"eth0"}) && !raise_interface(link, "eth0");
   for (int place = 0; place < count; place++) {
     struct ifreq request = {.ifr_name = {'l', 'o', ':', 'a' + place / 26, 'a' + place % 26}};
+    if (has_ethernet && place == count - 1) strcpy(request.ifr_name, "eth0");
     struct sockaddr_in *address = (struct sockaddr_in *)&request.ifr_addr;
     *address = (struct sockaddr_in){.sin_family = AF_INET, .sin_addr = {htonl(addresses[place])}};
     if (ioctl(link, SIOCSIFADDR, &request)) return -1;
@@ -105,7 +117,7 @@ static const char *make_network(const struct errand *errand) {
   put("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0");
   int link = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   if (link < 0) return "socket";
-  int failed = raise_loopback(link, errand->addresses, errand->address_count), code = errno;
+  int failed = raise_interfaces(link, errand->addresses, errand->address_count), code = errno;
   close(link);
   if (failed) return errno = code, "ioctl";
   return (*errand->network = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC)) < 0 ? "open" : 0;

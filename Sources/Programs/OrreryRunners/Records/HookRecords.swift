@@ -6,7 +6,7 @@ import Text
 /// The records that hooks have written beside a log, which decide the outcomes in place of their runners' output.
 ///
 /// The output still has the reports from which the signatures of failures come. It also stands in if a hook has not
-/// loaded, and outside a simulation, where there are none.
+/// loaded.
 struct HookRecords {
   /// A record with its runner's index in `Runners.all`, and the process that has written it.
   struct Line {

@@ -9,9 +9,12 @@ enum RunnerHooks {
   static let nested: String = "ORRERY_IN_SUITE"
   /// What Bats prints before the number of a test that it starts again.
   static let retryOfBats: String = "orrery: another attempt of test "
-  private static let channel: String = "/orrery/out/assertions.jsonl"
+  static let channel: String = "/orrery/out/assertions.jsonl"
 
-  fileprivate static let node: String = #"""
+  /// The names of the scripts that start Mocha.
+  static let scriptsOfMocha: [String] = ["mocha", "_mocha", "mocha.js"]
+
+  static let node: String = #"""
     // Makes Mocha load the listener, unless its command does.
     process.execArgv = process.execArgv.filter((word) => !word.endsWith(__filename));
     if (!process.env.\#(nested) && !process.argv.some((word) => word.endsWith("\#(Listener.mocha.path)"))) {
@@ -30,7 +33,7 @@ enum RunnerHooks {
 
     """#
 
-  fileprivate static let ruby: String = #"""
+  static let ruby: String = #"""
     # Makes RSpec load the listener, unless its command does, and follows the reporters of Minitest.
     open = lambda do |runner|
       file = File.open("\#(channel)", "ab")
@@ -127,7 +130,7 @@ extension RunnerSupport {
     hooks: [
       Hook(
         SuitePlan.folder + "/hook.cjs", after: "--require=", for: ["node", "nodejs"],
-        running: ["mocha", "_mocha", "mocha.js"]),
+        running: RunnerHooks.scriptsOfMocha),
       Hook(SuitePlan.folder + "/hook.rb", after: "-r", for: ["ruby"]),
       Hook(SuitePlan.folder + "/hook.sh", after: "", for: ["bash"], running: ["bats-exec-test"]),
     ])

@@ -11,6 +11,9 @@ if TYPE_CHECKING:
 
 FOLDER: str = globals()["FOLDER"]  # From entry.py.
 HOOKS: str = globals()["HOOKS"]
+# Only the control run gives these: where its records go, and what takes its hook out of the environment.
+CHANNEL: "str | None" = globals().get("CHANNEL")
+WITHDRAW: "Callable[[], None] | None" = globals().get("WITHDRAW")
 # Set while a runner collects and runs, so that a runner that a test starts in another process is left alone.
 NESTED: str = "ORRERY_IN_SUITE"
 # The length at which Orrery clips the name of a test.
@@ -67,6 +70,8 @@ def enter(runner: object) -> bool:
         return False
     running.append(runner)
     os.environ[NESTED] = "1"
+    if WITHDRAW:
+        WITHDRAW()
     return True
 
 
@@ -116,6 +121,7 @@ def records() -> "dict[str, Any]":
     names: "dict[str, Any]" = {"__name__": "orrery"}
     with open(HOOKS + "/records.txt", "rb") as file:
         exec(compile(file.read(), "<orrery>", "exec"), names)
+    names["CHANNEL"] = CHANNEL or names["CHANNEL"]
     return names
 
 
@@ -149,7 +155,8 @@ def register_plugin(config: "Any") -> None:
                 attempt(select_items, config, items)
 
     config.add_cleanup(leave)
-    attempt(stop_shuffling, config)
+    if not CHANNEL:
+        attempt(stop_shuffling, config)
     config.pluginmanager.register(Plugin(), "orrery-order")
 
 

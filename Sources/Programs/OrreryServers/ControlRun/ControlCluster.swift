@@ -1,6 +1,7 @@
 import Determinism
 import OrreryBase
 import OrreryCapture
+import OrreryRunners
 import ProtocolKit
 package import Scenarios
 import Simulation
@@ -24,6 +25,10 @@ package final class ControlCluster {
     let isJob: Bool
   }
 
+  /// The variables that only a simulated test has, with an interface whose every use shows as a lack of the network.
+  private static let standIns: [String] = [
+    "ORRERY_CONTROL=http://\(UntracedCluster.unreachableAddress)", "ORRERY_SEED=0x0",
+  ]
   /// How long one wait for output lasts.
   private static let pollMilliseconds: Int32 = 10
   /// How many such waits lie between two health checks.
@@ -56,7 +61,11 @@ package final class ControlCluster {
   }
 
   /// Starts the servers, and runs a command, or else the scenario's own; all programs are gone when it returns.
-  package func run(_ words: [String]?) throws(Obstacle) -> ControlOutcome {
+  ///
+  /// A cluster serves one run. With `posingAsSimulated`, the command gets stand-ins for Orrery's variables.
+  package func run(_ words: [String]?, posingAsSimulated: Bool = false) throws(Obstacle)
+    -> ControlOutcome
+  {
     defer { for server in servers { server.program.stop() } }
     for node in options.cluster.servers where !options.isSpare(node) { try startServer(node) }
     try wait(polls: Int(options.settling.count / 1_000_000) / Int(Self.pollMilliseconds))
@@ -66,7 +75,9 @@ package final class ControlCluster {
     program.command = words ?? written
     let own: ServerCommand = program.expand(program.command, with: options.variables(of: client))
     let command: ServerCommand = ServerCommand(
-      written: written, words: own.words, environment: own.environment, replies: false)
+      written: written, words: own.words,
+      environment: own.environment + provideHooks(for: own, on: client)
+        + (posingAsSimulated ? Self.standIns : []), replies: false)
     try install(on: client)
     let tests: any UntracedProgram = try start(command, on: client)
     while tests.end == nil, goesOn(.tests) { poll(tests) }
@@ -81,14 +92,22 @@ package final class ControlCluster {
     return outcome(of: tests, running: command, on: client)
   }
 
+  /// Gives a node the hooks that name the tests of simulated runs, and returns the variables that load them.
+  private func provideHooks(for command: ServerCommand, on node: NodeID) -> [String] {
+    guard let folder = nodes.hookFolder(ofNode: node.denseIndex, for: command) else { return [] }
+    for file in UntracedHooks(writingTo: UntracedCluster.log, besides: folder).files {
+      nodes.write(file.text, to: file.path, onNode: node.denseIndex)
+    }
+    return UntracedHooks.variables(joining: command.environment)
+  }
+
   private func outcome(
     of tests: any UntracedProgram, running command: ServerCommand, on client: NodeID
   ) -> ControlOutcome {
     let host: any ServerHost = nodes.hosts[client.denseIndex]
     let read = { [options, scenario, nodes] (secrets: Secrets) -> ControlOutcome in
       ControlOutcome(
-        of: ControlLog(
-          output: tests.output, reports: host.writtenXML, end: tests.end, hiding: secrets),
+        of: ControlLog(of: tests, reports: host.writtenXML, hiding: secrets),
         lacking: nodes.omittedFolders(ofNode: client.denseIndex),
         by: FindingSubject(
           node: client, role: options.cluster.roles[options.role(of: client)].name),

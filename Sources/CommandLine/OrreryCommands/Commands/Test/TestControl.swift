@@ -69,10 +69,18 @@ struct TestControl {
     var progress: Progress = Progress(within: bound, in: context)
     defer { progress.end() }
     do {
-      let cluster: ControlCluster = try ControlCluster(of: file.scenario) {
+      var outcome: ControlOutcome = try ControlCluster(of: file.scenario) {
         progress.goesOn(in: $0)
+      }.run(building)
+      // A test that steers the simulation fails without it, which only an experiment tells from a bug.
+      let known: Set<String> = Set(result.groups.map(\.example.signature))
+      if outcome.hasEnded, outcome.findings.contains(where: { !known.contains($0.signature) }),
+        let second = try? ControlCluster(
+          of: file.scenario, goingOnWhile: { progress.goesOn(in: $0) }),
+        let posing = try? second.run(building, posingAsSimulated: true)
+      {
+        outcome.excuseSteering(seenIn: posing)
       }
-      let outcome: ControlOutcome = try cluster.run(building)
       return Interrupt.isRequested ? nil : record(of: outcome, beside: result, within: bound)
     } catch {
       return Interrupt.isRequested ? nil : Self.omitted(because: error.text)

@@ -33,28 +33,7 @@ extension CampaignReview {
     let passed: Set<TestName> = Set(control.passedTests).subtracting(failed)
     caveats += doubt(about: passed, and: control.hasPassed ? ofCommand : [], in: table)
     caveats += control.gaps.map { Caveat(.unexplored, about: Self.controlSubject, $0) }
-    let unnamed: Int = table.tests.count {
-      $0.standing.isFailing && !failed.contains($0.tally.id) && !passed.contains($0.tally.id)
-    }
-    adopt(own, unlessAmong: unnamed, by: index)
-  }
-
-  /// Adopts findings of the control run, but for those that may be `unnamed` failing tests under other names.
-  ///
-  /// No hook names the tests there, and a plugin can change their names in the output. A failure of an unknown test
-  /// therefore proves something only if there are more of those than failing tests that the control run has not named.
-  private mutating func adopt(_ findings: [Finding], unlessAmong unnamed: Int, by index: TallyIndex)
-  {
-    let isOfUnknownTest = { (finding: Finding) -> Bool in
-      finding.subject?.test != nil && index.places(of: finding).isEmpty
-    }
-    let names: [String] = findings.filter(isOfUnknownTest).compactMap(\.subject?.test?.fullName)
-    guard !names.isEmpty, names.count <= unnamed else { return result.adopt(findings) }
-    let text: String =
-      "the control run seems to have other names for the failing tests: "
-      + TextLayout.first(Self.mostClearedNames, of: names).joined(separator: ", ")
-    caveats.append(Caveat(.unexplored, about: Self.controlSubject, text))
-    result.adopt(findings.filter { !isOfUnknownTest($0) })
+    result.adopt(own)
   }
 
   /// The caveat for those of some tests, and of some findings about the command, that no simulated run is without.

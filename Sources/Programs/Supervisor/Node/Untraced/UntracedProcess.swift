@@ -14,18 +14,21 @@ final class UntracedProcess: UntracedProgram {
 
   private(set) var output: [UInt8] = []
   private(set) var end: ProgramFailure?
+  private(set) var firstLack: (kind: SandboxLack, outputBefore: Int)?
   /// Its files must outlast the program.
   private let host: Host
   private let pipe: Descriptor
   private let report: Descriptor
   /// The real ID of the namespace's process 1; zero once that is gone.
   private var first: pid_t = 0
-  private var isPipeOpen: Bool = true
+  private var watch: SandboxWatch?
+  /// How much of the output was read before `watch` last found nothing.
+  private var soundOutput: Int = 0
   private var nextMeasurement: ContinuousClock.Instant = .now
 
   init(_ launch: Launch, on host: Host, network: Descriptor) throws(ProgramFailure) {
     let devices: SandboxRoot = try SandboxRoot.with(mountPoints: [SandboxRoot.terminals])
-    let (lines, ending) = (try Descriptor.programPipe(), try Descriptor.programPipe())
+    let (lines, ending) = (try Self.makeLog(on: host), try Descriptor.programPipe())
     guard let input = Descriptor.open("/dev/null", flags: O_RDONLY) else {
       throw .notStarted(call: "open", code: errno)
     }
@@ -48,17 +51,34 @@ final class UntracedProcess: UntracedProgram {
     }
     if let step { throw .notStarted(call: String(cString: step), code: -result) }
     first = result
+    watch = SandboxWatch(of: first, on: host.files.layer)
+  }
+
+  /// Makes the pipe for a program's output, which has a name so that a hook can open it whatever its process's stdout.
+  ///
+  /// Orrery's end is open for writing too, so the pipe never comes to an end while a hook may still open it.
+  private static func makeLog(on host: Host) throws(ProgramFailure)
+    -> (reading: Descriptor, writing: Descriptor)
+  {
+    let path: String = "\(host.annex)/out/\(UntracedCluster.log.fileName)"
+    unlink(path)
+    guard mkfifo(path, 0o600) == 0,
+      let reading = Descriptor.open(path, flags: O_RDWR | O_NONBLOCK | O_NOFOLLOW),
+      let writing = Descriptor.open(path, flags: O_WRONLY | O_NOFOLLOW)
+    else { throw .notStarted(call: "mkfifo", code: errno) }
+    return (reading, writing)
   }
 
   deinit { stop() }
 
   func poll(waiting milliseconds: Int32) {
     guard first != 0 else { return }
-    var requests: [pollfd] = [report.number, isPipeOpen ? pipe.number : -1].map {
+    var requests: [pollfd] = [report.number, pipe.number].map {
       pollfd(fd: $0, events: Int16(POLLIN), revents: 0)
     }
     _ = OrreryPlatform.poll(&requests, nfds_t(requests.count), milliseconds)
     if requests[1].revents != 0 { readChunk() }
+    lookForLack()
     if requests[0].revents != 0 {
       var ending: orrery_ending = orrery_ending(step: nil, code: SIGKILL)
       _ = read(report.number, &ending, MemoryLayout<orrery_ending>.size)
@@ -76,11 +96,18 @@ final class UntracedProcess: UntracedProgram {
 
   func stop() {
     guard first != 0 else { return }
+    lookForLack()
     kill(first, SIGKILL)
     // Linux reports the death of process 1 only after those of all others.
     while waitpid(first, nil, 0) < 0, errno == EINTR {}
     first = 0
-    while isPipeOpen, pipe.ready(for: POLLIN) != 0 { readChunk() }
+    while readChunk() {}
+  }
+
+  private func lookForLack() {
+    guard firstLack == nil else { return }
+    firstLack = watch?.lack.map { ($0, soundOutput) }
+    soundOutput = output.count
   }
 
   func seesListener(on port: UInt16) -> Bool {
@@ -92,11 +119,13 @@ final class UntracedProcess: UntracedProgram {
     }
   }
 
-  private func readChunk() {
+  /// Returns whether there was any output.
+  @discardableResult
+  private func readChunk() -> Bool {
     var chunk: [UInt8] = [UInt8](repeating: 0, count: Self.chunkBytes)
     let count: Int = read(pipe.number, &chunk, chunk.count)
-    isPipeOpen = count > 0 || count < 0 && errno == EINTR
     output += chunk.prefix(max(0, count))
+    return count > 0
   }
 
   /// The memory of all the program's processes that no file stands behind.
