@@ -57,7 +57,9 @@ def test_a_plugin_that_shuffles_gives_way(lab):
         "conftest.py": "pytest_plugins = ['randomly']\n",
         "randomly.py": "def pytest_collection_modifyitems(items): items.reverse()\n",
         "test_a.py": "seen = []\ndef test_a(): assert not seen\ndef test_b(): seen.append(1)\n"}
-    assert run_suite(lab, files, PYTEST).code == 0
+    assert run_suite(lab, files, PYTEST, "--runs 1 --seed 1 --control off").code == 0
+    # The control run's hook only reports, so there the plugin has its way.
+    assert run_suite(lab, files, PYTEST).summary["tests"][0]["outcome"] == "fails_in_control_run"
 
 
 @needs("rake", "rspec")
