@@ -194,3 +194,9 @@ def test_tox_installs_once_and_passes_the_runners_variables_on(lab):
     settings = "[tox]\nskipsdist = true\n[testenv]\ndeps = pytest\npassenv = OWN\ncommands = pytest\n"
     files = {"tox.ini": settings, "test_a.py": "import os\ndef test_own(): assert os.environ['OWN']\n"}
     assert run_suite(lab, files, "tox -r -e py", OWN="1").outcomes == {"test_a.py::test_own": "passed"}
+
+
+def test_the_command_finds_the_end_of_its_input(lab):
+    script = "cat; if test -c /dev/stdin; then echo 'ok 1 - reads'; fi; echo 1..1"
+    answer = run_suite(lab, {"check.sh": script}, "sh check.sh")
+    assert (answer.code, answer.outcomes) == (0, {"reads": "passed"})

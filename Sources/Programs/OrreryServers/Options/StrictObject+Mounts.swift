@@ -39,14 +39,17 @@ extension StrictObject {
     layout.settings.descriptors = try optional("descriptors", otherwise: "4096")?.integer(
       in: 16...1 << 20)
     layout.settings.extraHosts = try optional("extra_hosts")?.hostLines() ?? []
-    for (key, field) in [("init", \NodeOptions.hasInit), ("stdin_open", \.keepsInputOpen)] {
-      guard let value = optional(key, otherwise: "false with an image, or else true") else {
-        continue
-      }
+    for (key, field, usual) in [
+      ("init", \NodeOptions.hasInit, "false with an image, or else true"),
+      (
+        "stdin_open", \NodeOptions.keepsInputOpen,
+        "false with an image and for a test program, or else true"
+      ),
+    ] {
+      guard let value = optional(key, otherwise: usual) else { continue }
       layout.settings[keyPath: field] = try value.boolean()
       guard layout.image == nil else { continue }
-      throw value.failure(
-        "\(key) needs an image", hint: "without one, a node behaves as if it were true")
+      throw value.failure("\(key) needs an image", hint: "remove it; the default is \(usual)")
     }
   }
 }

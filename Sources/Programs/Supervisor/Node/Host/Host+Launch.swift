@@ -30,7 +30,9 @@ extension Host {
     launch.path = container?.path(
       ofProgram: words[0], given: own + command.environment, copyingFrom: plan.folder)
     launch.isProcessOne = container != nil && !layout.settings.hasInit
-    launch.hasEmptyInput = container != nil && !command.replies && !layout.settings.keepsInputOpen
+    // Nobody writes to a test program, so one that reads to the end of an open pipe would hang only here.
+    let isUnattended: Bool = container != nil || plan.testNodes.contains(nodeIndex)
+    launch.hasEmptyInput = isUnattended && !command.replies && !layout.settings.keepsInputOpen
     noteKeyLog(of: launch)
     return launch
   }
