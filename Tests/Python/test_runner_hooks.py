@@ -68,6 +68,23 @@ def test_a_retry_of_rspec_behind_rake_is_flaky_and_a_repetition_is_not(lab):
     assert told(run_suite(lab, files, "rake spec")) == (1, {"Cart adds": "passed", "Cart races": "passed_on_retry"}, {})
 
 
+@needs("rspec")
+@pytest.mark.parametrize("command", ["rspec", "sh -c rspec"])
+def test_an_example_without_a_description_is_one_test_whatever_its_values_and_outcome(lab, command):
+    text = """RSpec.describe('Cart') do
+  seed = ENV['ORRERY_SEED']
+  it { expect(seed).to eq(seed) }
+  it do
+    raise 'early' if seed.end_with?('2')
+    expect(1).to eq(1)
+  end
+end"""
+    answer = run_suite(lab, {"spec/a_spec.rb": text}, command, "--runs 2 --seed 1 --vary none --control off")
+    runs = {test["name"]: (test["runs"]["passed"], test["runs"]["failed"]) for test in answer.summary["tests"]}
+    assert runs == {"Cart it { expect(seed).to eq(seed) }": (2, 0),
+                    "Cart it do raise 'early' if seed.end_with?('2')": (1, 1)}
+
+
 @needs("mocha")
 def test_a_retry_of_mocha_behind_a_script_is_flaky(lab):
     text = "let n = 0; it('races', function () { this.retries(2); if (!n++) throw Error('lost') });"

@@ -58,7 +58,8 @@ extension Listener {
 
   /// The part for RSpec, whose own random order sorts by a seeded hash.
   ///
-  /// An example without a description gets one only when it runs, so its group's description selects it.
+  /// An example without a description has one name in RSpec's output and another in the records. Both begin with its
+  /// group's description, so that selects it.
   static let orderingOfRSpec: String = #"""
     order, selection = %w[order selection].map do |name|
       path = "\#(SuitePlan.folder)/#{name}"

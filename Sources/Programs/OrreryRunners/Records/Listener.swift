@@ -86,6 +86,9 @@ package struct Listener: Sendable {
   /// The script that RSpec loads to print a line whenever an example begins or ends.
   ///
   /// Examples are numbered in the order of their definitions, which a random order of running does not change.
+  ///
+  /// An example without a description is named by its source text. RSpec would name it after the last matcher that it
+  /// has reached, with that matcher's values, so one example would be another test in each run.
   static let rspec: Listener = Listener(
     path: ".orrery/test/listener.rb",
     text: #"""
@@ -94,13 +97,32 @@ package struct Listener: Sendable {
       listener = Class.new do
         def start
           ENV["\#(RunnerHooks.nested)"] = "1"
-          @stumbled, @retried = Array.new(2) { {}.compare_by_identity }
+          @stumbled, @retried, @names = Array.new(3) { {}.compare_by_identity }
+          @sources = {}
           @out = STDOUT.dup
           @out.sync = true
           @numbers = {}.compare_by_identity
           groups = RSpec.world.example_groups.flat_map(&:descendants)
-          groups.flat_map(&:examples).each_with_index { |example, index| @numbers[example] = index + 1 }
+          groups.flat_map(&:examples).each_with_index do |example, index|
+            @numbers[example] = index + 1
+            name_of(example) # Before any test can mock the file system.
+          end
           say("started", 0)
+        end
+
+        def name_of(example)
+          is_described = !example.metadata[:description].to_s.empty?
+          @names[example] ||= is_described ? example.full_description : example.full_description.b + text_of(example).b
+        end
+
+        # The line that defines an example, and the next one if it only opens the block.
+        def text_of(example)
+          path, line = example.metadata.values_at(:absolute_file_path, :line_number)
+          lines = @sources[path] ||= File.readlines(path, encoding: "UTF-8").map { |text| text.scrub.strip }
+          text = lines.fetch(line - 1)
+          text.end_with?(" do", "{", "|") ? "#{text} #{lines[line]}" : text
+        rescue StandardError
+          example.description
         end
 
         def example_started(event)
@@ -140,12 +162,10 @@ package struct Listener: Sendable {
         def report(word, example, message = "", kind = "")
           number = @numbers[example] ||= @numbers.size + 1
           file = example.metadata[:rerun_file_path] || example.file_path
-          name = example.full_description
-          name += example.description if word == "began" && example.metadata[:description].to_s.empty?
           place = example.location
           place = "#{example.metadata[:absolute_file_path]}:#{example.metadata[:line_number]}" if word == "began"
           seconds = example.execution_result.run_time
-          say(word, number, file, name, place, message, kind, seconds && (seconds * 1e6).round)
+          say(word, number, file, name_of(example), place, message, kind, seconds && (seconds * 1e6).round)
         end
 
         def say(*fields)

@@ -30,8 +30,7 @@ struct RecordedRun {
     let test: TestID = TestID(
       name: record.name, scope: record.number == 0 ? 0 : base + record.number)
     if !record.suite.isEmpty { suites.append((test.scope, record.suite)) }
-    // RSpec names an example without a description only when it has run.
-    let own: Running? = running.last { overlaps ? $0.test == test : $0.test.scope == test.scope }
+    let own: Running? = running.last { $0.test == test }
     running.removeAll { !overlaps || $0.test == test }
     var facts: TestFacts = TestFacts(source: own?.source, duration: record.duration)
     if record.kind == .failed || record.kind == .retried {
