@@ -17,6 +17,9 @@ static const unsigned char order[] = {
 static const unsigned char records[] = {
 #embed "../OrreryRuntimeHooks/python/records.py"
 };
+static const unsigned char laps[] = {
+#embed "../OrreryRuntimeHooks/python/laps.py"
+};
 static const unsigned char agent[] = {
 #embed "../OrreryRuntimeHooks/agent.jar"
 };
@@ -31,7 +34,7 @@ static const struct orrery_hook_file files[] = {
   {"sitecustomize.py", entry, sizeof entry}, {"threading.py", entry, sizeof entry},
   {"starts.txt", starts, sizeof starts},     {"sites.txt", sites, sizeof sites},
   {"order.txt", order, sizeof order},        {"agent.jar", agent, sizeof agent},
-  {"records.txt", records, sizeof records},
+  {"records.txt", records, sizeof records},  {"laps.txt", laps, sizeof laps},
 };
 
 const struct orrery_hook_file *orrery_hook_files(long *count) {

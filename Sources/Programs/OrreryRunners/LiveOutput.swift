@@ -62,7 +62,7 @@ package struct LiveOutput: TestBoundaryReader {
   private mutating func boundary(in line: HookRecords.Line) -> TestBoundary? {
     if !hooked.contains(line.runner) { hooked.append(line.runner) }
     switch line.record.kind {
-    case .began, .repeated: return .next(line.record.name)
+    case .began, .repeated, .lap: return .next(line.record.name)
     case .passed, .failed: return Runners.all[line.runner] == Pytest.self ? .tearsDown : .advances
     default: return nil
     }

@@ -156,7 +156,7 @@ struct StoryTelling {
 
 extension Finding {
   /// Whether a rerun would show how it came about; nothing has happened before a failed start.
-  var hasStory: Bool { replayObstacle == nil && !isFailedStart && !isOfControlRun }
+  var hasStory: Bool { replayObstacle == nil && !isFailedStart && knownSeed != nil }
 
   /// Whether reruns can tell anything; they cannot if each would hit the same limit, or end before its first fault.
   var isWorthAblation: Bool {

@@ -22,7 +22,7 @@ struct PageExamples {
     // A run that ended its process would end this one too.
     let groups = result.groups.filter {
       $0.example.property != "no-trap" && !$0.example.isExhaustion && $0.example.isFurther != true
-        && !$0.example.isOfControlRun
+        && $0.example.knownSeed != nil
     }
     return groups.prefix(Self.most).compactMap { group in
       guard !Interrupt.isRequested else { return nil }

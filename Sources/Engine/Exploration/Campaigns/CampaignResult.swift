@@ -109,11 +109,26 @@ package struct CampaignResult: Codable, Sendable {
   /// Takes in a control run, which adds no finding by itself.
   mutating func note(_ run: ControlRun) { control = run.merged(with: control) }
 
+  /// Takes in what laps have shown; returns the groups of their findings.
+  mutating func note(_ results: LapResults) -> [Group] {
+    laps = LapTally.merged((laps ?? []) + results.tallies)
+    let groups: [Group] = results.findings.map { finding, cause in
+      var finding: Finding = finding
+      // A run that shows it by its seed alone is the better example.
+      (finding.isOfLaps, finding.isFurther) = (true, true)
+      var group: Group = Group(withoutRun: finding, in: judged[0].scenario)
+      group.cause = cause
+      return group
+    }
+    _ = add(groups)
+    return groups
+  }
+
   /// Makes findings of some failures of the control run, in place of the doubtful ones with their signatures.
   package mutating func adopt(_ findings: [Finding]) {
     let signatures: [String] = findings.map(\.signature)
     unsortedGroups.removeAll { signatures.contains($0.example.signature) }
-    _ = add(findings.map { Group(ofControlRun: $0, in: judged[0].scenario) })
+    _ = add(findings.map { Group(withoutRun: $0, in: judged[0].scenario) })
   }
 
   /// How many runs reached each goal of any scenario, in the order of the scenario files.
@@ -126,6 +141,8 @@ package struct CampaignResult: Codable, Sendable {
   package private(set) var judged: [Judged]
   /// The run without the simulation; nil unless `orrery test` has come to it.
   package private(set) var control: ControlRun?
+  /// How the tests have fared in laps; nil unless `orrery test` has come to those.
+  package private(set) var laps: [LapTally]?
 
   private var unknownRuns = 0
   private var firstUnknown: Doubt?
@@ -333,6 +350,7 @@ extension CampaignResult {
     }
     _ = add(part.unsortedGroups)
     if let run = part.control { note(run) }
+    if let more = part.laps { laps = LapTally.merged((laps ?? []) + more) }
     unknownRuns += part.unknownRuns
     if let doubt = part.firstUnknown { note(doubt) }
     owedGoals.removeAll { !part.owedGoals.contains($0) }

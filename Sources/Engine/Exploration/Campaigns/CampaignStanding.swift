@@ -36,6 +36,11 @@ package struct CampaignStanding: Codable, Sendable {
   /// Records what the tests have done without the simulation.
   package mutating func note(_ run: ControlRun) { result.note(run) }
 
+  /// Records what the tests have done in laps; returns the groups of their findings.
+  package mutating func note(_ results: LapResults) -> [CampaignResult.Group] {
+    result.note(results)
+  }
+
   /// Gives today's signatures to the failed tests that an earlier release has stored.
   ///
   /// `errorIn` derives an error from a runner's message.

@@ -49,8 +49,8 @@ extension Finding {
     isOfControlRun = true
   }
 
-  /// The seed that shows it; nil for a finding of the control run.
-  package var knownSeed: UInt64? { isOfControlRun ? nil : seed }
+  /// The seed that shows it; nil for a finding of the control run, or of laps.
+  package var knownSeed: UInt64? { isOfControlRun || isOfLaps ? nil : seed }
 }
 
 extension TestTally {

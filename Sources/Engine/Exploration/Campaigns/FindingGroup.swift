@@ -39,8 +39,8 @@ extension CampaignResult {
       exemplars = [Exemplar(ordinal: ordinal, seed: finding.seed, without: idle)]
     }
 
-    /// Creates the group of a finding of the control run, which comes after all others.
-    init(ofControlRun finding: Finding, in scenario: String) {
+    /// Creates the group of a finding of the control run or of laps, which comes after all others.
+    init(withoutRun finding: Finding, in scenario: String) {
       (example, self.scenario) = (finding, scenario)
       (ordinal, events, exemplars) = (.max, 0, [])
     }

@@ -30,6 +30,8 @@ public struct Finding: Hashable, Sendable {
 
   /// Whether the control run of `orrery test` has shown it, and so no seed does.
   package internal(set) var isOfControlRun: Bool = false
+  /// Whether it has come in laps of `orrery test`, so that only the run of its cause shows it.
+  package internal(set) var isOfLaps: Bool = false
 
   /// The last setting in the name of a scenario whose runs end at the first impossible answer.
   public static let earlyStop = "check.early_stop=true"
@@ -124,7 +126,7 @@ public struct Finding: Hashable, Sendable {
 extension Finding: Codable {
   private enum CodingKeys: String, CodingKey {
     case property, kind, detail, breach, seed, signature, subject, replayObstacle, isFurther
-    case isOfControlRun
+    case isOfControlRun, isOfLaps
   }
 
   /// Reads a finding, also one that a release without subjects has stored.
@@ -139,6 +141,7 @@ extension Finding: Codable {
     replayObstacle = try fields.decodeIfPresent(ReplayObstacle.self, forKey: .replayObstacle)
     isFurther = try fields.decodeIfPresent(Bool.self, forKey: .isFurther)
     isOfControlRun = try fields.decodeIfPresent(Bool.self, forKey: .isOfControlRun) ?? false
+    isOfLaps = try fields.decodeIfPresent(Bool.self, forKey: .isOfLaps) ?? false
     let stored: FindingSubject? = try fields.decodeIfPresent(FindingSubject.self, forKey: .subject)
     let released: ReleasedTestFinding? =
       stored == nil ? ReleasedTestFinding(property: property, kind: kind, detail: detail) : nil
@@ -158,5 +161,6 @@ extension Finding: Codable {
     try fields.encodeIfPresent(replayObstacle, forKey: .replayObstacle)
     try fields.encodeIfPresent(isFurther, forKey: .isFurther)
     if isOfControlRun { try fields.encode(true, forKey: .isOfControlRun) }
+    if isOfLaps { try fields.encode(true, forKey: .isOfLaps) }
   }
 }

@@ -19,7 +19,16 @@ extension CampaignReview {
   }
 
   /// What single runs have met, with the command that repeats the first.
-  package var caveatsOfRuns: [Caveat] { countedCaveats + openFailures }
+  package var caveatsOfRuns: [Caveat] { countedCaveats + openFailures + openLaps }
+
+  private var openLaps: [Caveat] {
+    let names: [String] = (result.laps ?? []).filter { $0.isUndecided == true }.map(\.test.name)
+    guard !names.isEmpty else { return [] }
+    let text: String =
+      TextLayout.first(Self.mostTouchedTests, of: names).joined(separator: ", ")
+      + " failed in a lap, and it is open whether that needs the earlier laps"
+    return [Caveat(.undecided, about: "laps", text)]
+  }
 
   /// The failures that may only be load, since no run within the tolerance has told.
   private var openFailures: [Caveat] {

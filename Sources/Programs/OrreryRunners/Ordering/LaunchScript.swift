@@ -24,11 +24,13 @@ package struct LaunchScript {
   static let names: String = "plan_names"
   /// The shell variable that holds the same tests, separated by `|`.
   static let alternatives: String = "plan_alternatives"
+  /// The shell variable that holds the options with which a test program of Go makes its laps.
+  static let laps: String = "plan_laps"
   private static let settingsFile: String = "programs.sh"
 
   /// Reads the plan, in which `plan_selects SUITE` says whether a program runs, and sets the variables for its tests.
   private static let head: String = """
-    top=$PWD \(seed)= \(names)= \(alternatives)= plan_at_once=
+    top=$PWD \(seed)= \(names)= \(alternatives)= \(laps)= plan_at_once=
     plan_selects() { :; }
     test ! -f \(SuitePlan.folder)/\(settingsFile) || . \(SuitePlan.folder)/\(settingsFile)
     """
@@ -119,6 +121,11 @@ package struct LaunchScript {
   static func settings(for plan: SuitePlan) -> (name: String, text: String) {
     var lines: [String] = plan.order.shuffleSeed.map { ["\(seed)=\($0)"] } ?? []
     if plan.runsPackagesAtOnce { lines.append("plan_at_once=1") }
+    if plan.laps > 1 {
+      // Go's timeout is for all laps together, and it can only stop all tests at a failure.
+      let stop: String = plan.selection.count == 1 ? " -test.failfast" : ""
+      lines.append("\(laps)='-test.count=\(plan.laps) -test.timeout=0\(stop)'")
+    }
     if !plan.selection.isEmpty {
       // The tests without a suite come last, and are sought in every other program.
       let cases: [String] = functions(in: plan.selection).reversed().map { suite, tests in

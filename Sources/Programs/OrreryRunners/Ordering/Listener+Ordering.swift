@@ -1,4 +1,4 @@
-/// The parts of the listeners that order and select tests as the files of a `SuitePlan` say.
+/// The parts of the listeners that order, select and repeat tests as the files of a `SuitePlan` say.
 extension Listener {
   /// The part for Mocha, which also acts in its workers.
   ///
@@ -10,6 +10,7 @@ extension Listener {
     }
     const [[order] = [], selection] = [planned("order"), planned("selection")];
     const wanted = selection && new Set(selection.map((line) => line.slice(line.indexOf("\t") + 1)));
+    const laps = Number(planned("laps") || 1);
     const keepsFiles = process.argv.some((word) => /^(-S|--sort|--file)(=|$)/.test(word));
 
     function ordered(items, nameOf, isKept) {
@@ -36,14 +37,38 @@ extension Listener {
         suite[key] = files.flatMap((items) => ordered(items, (item) => item.fullTitle()).flat());
       }
       if (wanted) suite.tests = suite.tests.filter(isWanted);
+      if (laps > 1) suite.tests = suite.tests.flatMap(withLaps);
       suite.suites.forEach(arrange);
     }
 
-    if (file && (order || wanted) && typeof require.cache[file].exports === "function") {
+    // Each lap is a clone of its test, and reporters see only the start of the first and the end of the last.
+    const lapOf = new WeakMap();
+    function withLaps(test) {
+      if (test.isPending()) return [test];
+      const all = [test, ...Array.from({ length: laps - 1 }, () => test.clone())];
+      const series = { all, last: laps - 1 };
+      all.forEach((lap, index) => lapOf.set(lap, [series, index]));
+      return all;
+    }
+
+    function isHidden(event, test) {
+      const [series, index] = (test && lapOf.get(test)) || [];
+      if (!series) return false;
+      if (index > series.last) return true;
+      if (["fail", "retry", "pending"].includes(event)) {
+        series.last = index;
+        for (const later of series.all.slice(index + 1)) later.pending = true;
+      }
+      if (event === "test" && index > 0) say("lap", 0, "", test.fullTitle());
+      return event === "test" ? index > 0 : index < series.last;
+    }
+
+    if (file && (order || wanted || laps > 1) && typeof require.cache[file].exports === "function") {
       const prototype = require.cache[file].exports.prototype;
       const emit = prototype.emit;
       let outermost;
-      prototype.emit = function (event) {
+      prototype.emit = function (event, test) {
+        if (isHidden(event, test)) return true;
         if (event === "start" && !outermost) {
           outermost = this;
           arrange(this.suite);
@@ -65,6 +90,22 @@ extension Listener {
       path = "\#(SuitePlan.folder)/#{name}"
       File.read(path, encoding: "UTF-8").split("\n") if File.exist?(path)
     end
+
+    laps = File.exist?(path = "\#(SuitePlan.folder)/laps") ? File.read(path).to_i : 1
+    RSpec::Core::Example.prepend(Module.new do
+      private define_method(:with_around_example_hooks) { |&block|
+        group = example_group_instance
+        variables = group.instance_variables
+        super(&block)
+        (laps - 1).times do
+          break if exception || pending? || skipped?
+          (group.instance_variables - variables).each { |name| group.remove_instance_variable(name) }
+          group.send(:__init_memoized)
+          listener.report("lap", self)
+          super(&block)
+        end
+      }
+    end) if laps > 1
 
     RSpec.configure do |config|
       if order && config.ordering_registry.fetch(:global).is_a?(RSpec::Core::Ordering::Identity)

@@ -30,19 +30,23 @@ package struct SuitePlan: Hashable, Sendable {
   package var runsPackagesAtOnce: Bool = false
   /// The tests to run, by their names in the log; empty for all tests.
   package var selection: [TestName] = []
+  /// How often each test runs, unless it fails earlier.
+  package var laps: Int = 1
 
   package init() {}
 
   /// The files that must be in `folder` before the command starts; none for the usual plan.
   ///
   /// The Python hook and the listeners read `order`, which holds `reversed` or a seed, and `selection`, which has a
-  /// line for each test with its group and its name, separated by a tab. `LaunchScript` reads a file of its own.
+  /// line for each test with its group and its name, separated by a tab, and `laps`. `LaunchScript` reads a file of
+  /// its own.
   package var files: [(name: String, text: String)] {
     guard self != SuitePlan() else { return [] }
     var all: [(name: String, text: String)] = [LaunchScript.settings(for: self)]
     if let seed = order.shuffleSeed {
       all.append(("order", order == .reversed ? "reversed\n" : "\(seed)\n"))
     }
+    if laps > 1 { all.append(("laps", "\(laps)\n")) }
     // Only the log tells namesakes apart, so a runner selects them all.
     let lines: [String] = selection.flatMap { test in
       [test.name, test.unnumberedName].compactMap(\.self).map { "\(test.group)\t\($0)\n" }
@@ -97,6 +101,11 @@ package struct SuitePlan: Hashable, Sendable {
     return Pytest.isStarted(by: inner) || Unittest.isStarted(by: inner)
       || NameFilter(for: inner) != nil
       || Listener.isLoaded(by: wrapped.innerNamingEveryTest { _ in nil })
+  }
+
+  /// Whether the runner of a command obeys `selection` and `laps`.
+  package static func canRepeat(in typed: [String]) -> Bool {
+    canSelect(in: typed) && NameFilter(for: WrappedCommand(typed).inner) != .jest
   }
 
   /// The assignments that join `variables` to the values with which a command replaces them.

@@ -71,7 +71,8 @@ struct ListenerOutput: Runner {
   }
 
   static func boundary(in line: LiveLine) -> TestBoundary? {
-    guard line.isWhole, let record = record(in: line.text), record.kind == .began else {
+    guard line.isWhole, let record = record(in: line.text), [.began, .lap].contains(record.kind)
+    else {
       return nil
     }
     return .next(record.name)

@@ -52,7 +52,8 @@ enum RunnerHooks {
     end
 
     main = send = nil
-    attempts = {}
+    attempts, classes = {}, {}
+    laps = File.exist?(path = "\#(SuitePlan.folder)/laps") ? File.read(path).to_i : 1
     say = ->(*fields) { send.call(fields.map { |field| field.to_s.b[0, 8000].tr("\t\n", "  ") }.join("\t")) }
     minitest = Module.new do
       define_method(:start) do
@@ -67,14 +68,20 @@ enum RunnerHooks {
         super(klass, name)
         next unless equal?(main)
         place = klass.is_a?(Class) && klass.method_defined?(name) ? klass.instance_method(name).source_location : nil
-        attempts["#{klass.name}##{name}"] = []
+        attempts["#{klass.name}##{name}"], classes["#{klass.name}##{name}"] = [], klass
         say.call("began", 1, "", "#{klass.name}##{name}", place && "#{File.expand_path(place[0])}:#{place[1]}")
       end
 
       define_method(:record) do |result|
-        super(result)
-        next unless equal?(main)
+        next super(result) unless equal?(main)
         name = "#{result.respond_to?(:klass) ? result.klass : result.class.name}##{result.name}"
+        klass = classes.delete(name)
+        (laps - 1).times do
+          break unless klass.is_a?(Class) && result.passed?
+          say.call("lap", 1, "", name)
+          result = klass.new(result.name).run
+        end
+        super(result)
         has_stumbled = (attempts.delete(name) || []).any? { |test| test.failure && !test.skipped? }
         say.call("retried", 1, "", name) if has_stumbled && result.passed?
         failure = result.failure

@@ -10,6 +10,8 @@ struct TestRecord {
     case began
     /// A test begins once more, and not because it has failed.
     case repeated
+    /// A test that has begun makes a further lap, and its outcome will be that of its last.
+    case lap
     /// An attempt has failed, and another follows.
     case retried
     /// The test is over without an outcome, and is not to blame for that.

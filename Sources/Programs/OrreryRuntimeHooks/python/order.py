@@ -1,4 +1,4 @@
-"""Orders and selects the tests of pytest and unittest as the files of a suite plan say, and has them recorded.
+"""Orders, selects and repeats the tests of pytest and unittest as the files of a suite plan say, and has them recorded.
 
 It imports neither runner, and patches each when the program imports it.
 """
@@ -38,6 +38,7 @@ def planned(name: str) -> "list[str]":
 
 ORDER: str = "".join(planned("order"))
 SELECTION: "set[str]" = {line.partition("\t")[2] for line in planned("selection")}
+LAPS: int = int("".join(planned("laps")) or 1)
 running: "list[object]" = []
 
 
@@ -117,16 +118,25 @@ def attempt(action: "Callable[..., None]", *arguments: "Any") -> None:
         pass  # An unknown release of a runner must run its tests all the same.
 
 
-def records() -> "dict[str, Any]":
-    names: "dict[str, Any]" = {"__name__": "orrery"}
-    with open(HOOKS + "/records.txt", "rb") as file:
+def hook(name: str) -> "dict[str, Any]":
+    names: "dict[str, Any]" = {"__name__": "orrery", "LAPS": LAPS}
+    with open(f"{HOOKS}/{name}.txt", "rb") as file:
         exec(compile(file.read(), "<orrery>", "exec"), names)
     names["CHANNEL"] = CHANNEL or names["CHANNEL"]
     return names
 
 
 def follow_pytest(config: "Any") -> None:
-    records()["follow_pytest"](config, lambda nodeid: name_of(nodeid, config), attempt)
+    run: "Any" = hook("records")["follow_pytest"](config, lambda nodeid: name_of(nodeid, config), attempt)
+    if run and LAPS > 1:
+        hook("laps")["repeat_in_pytest"](config, lambda nodeid: run.records.say("lap", name_of(nodeid, config)))
+
+
+def follow_unittest(suite: "Any", result: "Any", ends: "list[Callable[[], None]]") -> None:
+    run: "Any" = hook("records")["follow_unittest"](suite, result, attempt)
+    ends.append(run.end)
+    if LAPS > 1 and run.is_timed:
+        hook("laps")["repeat_in_unittest"](suite, lambda name: run.records.say("lap", name))
 
 
 def stop_shuffling(config: "Any") -> None:
@@ -134,10 +144,10 @@ def stop_shuffling(config: "Any") -> None:
     words: "list[Any]" = [*config.invocation_params.args, *config.getini("addopts"), os.environ.get("PYTEST_ADDOPTS")]
     if any(option in str(word) for word in words for option in SEED_OPTIONS):
         return
-    hook: "Any" = config.hook.pytest_collection_modifyitems
-    for implementation in hook.get_hookimpls():
+    caller: "Any" = config.hook.pytest_collection_modifyitems
+    for implementation in caller.get_hookimpls():
         if any(name in implementation.plugin_name.rpartition("/")[2].replace("-", "_") for name in SHUFFLERS):
-            hook._remove_plugin(implementation.plugin)
+            caller._remove_plugin(implementation.plugin)
 
 
 def register_plugin(config: "Any") -> None:
@@ -240,7 +250,7 @@ def patch_run(kind: "Any", arrange: "Callable[[Any], None]") -> None:
         try:
             if ORDER or SELECTION:
                 attempt(arrange, suite)
-            attempt(lambda: ends.append(records()["follow_unittest"](suite, arguments[0], attempt)))
+            attempt(lambda: follow_unittest(suite, arguments[0], ends))
             return original(suite, *arguments, **options)
         finally:
             for end in ends:

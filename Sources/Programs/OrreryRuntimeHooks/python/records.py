@@ -119,7 +119,7 @@ class PytestRun:
         self.records.end()
 
 
-def follow_pytest(config: "Any", name_of: "Callable[[str], str]", attempt: "Callable[..., None]") -> None:
+def follow_pytest(config: "Any", name_of: "Callable[[str], str]", attempt: "Callable[..., None]") -> "PytestRun | None":
     hookimpl: "Any" = sys.modules["_pytest.config"].hookimpl
     run: "PytestRun | None" = None if hasattr(config, "workerinput") else PytestRun(config, name_of)
 
@@ -156,6 +156,7 @@ def follow_pytest(config: "Any", name_of: "Callable[[str], str]", attempt: "Call
                 attempt(run.end)
 
     config.pluginmanager.register(Plugin(), "orrery-records")
+    return run
 
 
 class UnittestRun:
@@ -224,10 +225,10 @@ class UnittestRun:
         self.records.end()
 
 
-def follow_unittest(suite: "Any", result: "Any", attempt: "Callable[..., None]") -> "Callable[[], None]":
-    """Returns what ends the run; it raises unless the result is shown, since a program may run a suite as its work."""
+def follow_unittest(suite: "Any", result: "Any", attempt: "Callable[..., None]") -> UnittestRun:
+    """Raises unless the result is shown, since a program may run a suite as its work."""
     if result.stream.fileno() not in (1, 2):
         raise ValueError("the result is not shown")
     run: UnittestRun = UnittestRun(result, attempt)
     run.is_timed = not hasattr(suite, "subsuites")
-    return run.end
+    return run

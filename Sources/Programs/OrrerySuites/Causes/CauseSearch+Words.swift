@@ -125,6 +125,7 @@ extension CauseSearch {
   private var name: RunName? {
     let choice: VariationChoice = trial.choice
     var name: RunName = RunName(showing: failure.signature)
+    name.laps = choice.laps
     if choice.stalls != nil {
       (name.varied, name.stalls) = (choice.varied, stalls.map(FixedStall.init))
     }
@@ -146,7 +147,9 @@ extension CauseSearch {
   }
 
   func nativeCommand(running tests: [TestName]) -> String? {
-    lab.command.nativeCommand(running: tests, with: trial.choice.varied, of: lab.machine(of: trial))
+    guard trial.choice.laps == nil else { return nil }
+    return lab.command.nativeCommand(
+      running: tests, with: trial.choice.varied, of: lab.machine(of: trial))
   }
 
   private func ofWholeRun(_ text: String, as kinds: [String]) -> FailureCause {

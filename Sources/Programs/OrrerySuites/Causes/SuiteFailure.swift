@@ -1,6 +1,6 @@
 package import Exploration
 import OrreryRunners
-import ProtocolKit
+package import ProtocolKit
 
 /// One way in which a suite fails, as the search for its cause knows it.
 package struct SuiteFailure: Sendable {
@@ -19,14 +19,15 @@ package struct SuiteFailure: Sendable {
   }
 
   /// What has to be selected to run the test; nil if the failure belongs to no single test.
-  var unit: TestName? { (test == nil ? interrupted : names.first)?.selectable }
+  package var unit: TestName? { (test == nil ? interrupted : names.first)?.selectable }
 }
 
 extension SuiteFailure {
-  package init(_ group: CampaignResult.Group) {
-    let finding: Finding = group.example
+  package init(_ group: CampaignResult.Group) { self.init(group.example, count: group.count) }
+
+  init(_ finding: Finding, count: Int) {
     self.init(
-      signature: finding.signature, count: group.count, test: finding.subject?.test,
+      signature: finding.signature, count: count, test: finding.subject?.test,
       interrupted: finding.subject?.interruptedTests?.first)
   }
 }

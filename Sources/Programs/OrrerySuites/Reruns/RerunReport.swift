@@ -3,6 +3,7 @@ package import Exploration
 package import OrreryCapture
 import OrreryRunners
 import ProtocolKit
+package import Supervisor
 
 /// What a changed run has shown, as a worker process sends it back.
 package struct RerunReport: Codable, Sendable {
@@ -27,6 +28,15 @@ package struct RerunReport: Codable, Sendable {
     var fault: String?
   }
 
+  /// What a test that can be selected has done in all of its laps.
+  struct Laps: Codable, Sendable {
+    /// How many it has begun.
+    var count: Int = 0
+    var realTime: Duration = .zero
+    /// Whether it has met rivals, timers, sockets or random bytes.
+    var meetsChance: Bool = false
+  }
+
   /// The report of a run whose process has ended early.
   package static let undecided: RerunReport = RerunReport(isUndecided: true)
 
@@ -39,6 +49,10 @@ package struct RerunReport: Codable, Sendable {
   var tests: [Test] = []
   /// The stalls in the order in which they began.
   var stalls: [Stall] = []
+  /// The laps by the names of their tests; empty in a run without any.
+  var laps: [String: Laps] = [:]
+  /// The findings of a run with laps, which no run of the campaign has.
+  var findings: [Finding] = []
 
   /// The tests that a fault has hit, each with that fault in words; Go's subtests share the fault of their parent.
   var faults: [(test: String, fault: String)] {
@@ -65,6 +79,19 @@ package struct RerunReport: Codable, Sendable {
 }
 
 extension RerunReport {
+  /// Adds what only a run with laps reports.
+  package mutating func noteLaps(_ uses: [TestUse], in outcome: Outcome) {
+    findings = outcome.findings
+    for use in uses {
+      guard let name = use.name, case let unit = TestName(name).selectable.name else { continue }
+      var sum: Laps = laps[unit] ?? Laps()
+      if use.isStart, name == unit { sum.count += 1 }
+      sum.realTime += use.realTime
+      sum.meetsChance = sum.meetsChance || use.dependsOnSchedule
+      laps[unit] = sum
+    }
+  }
+
   package init(_ outcome: Outcome, stalls captured: [CapturedStall]) {
     signatures = outcome.findings.map(\.signature)
     isUndecided = outcome.verdict == .unknown

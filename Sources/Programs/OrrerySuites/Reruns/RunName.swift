@@ -9,6 +9,7 @@ package import Supervisor
 /// * `s`, the key of a stall, `_` and its length.
 /// * `t` and the `code` of a selected test.
 /// * `f` and the `code` of the only test that gets a fault, or `f` alone for no fault.
+/// * `l` and the number of the only lap, or those of the first and the last with `_` between them.
 package struct RunName: Hashable, Sendable {
   /// A name lists at most so many stalls, and so many tests, which keeps it within a line.
   static let mostListed: Int = 4
@@ -27,6 +28,7 @@ package struct RunName: Hashable, Sendable {
   package internal(set) var tests: [String] = []
   /// The codes of the tests that may get faults; nil for all.
   package internal(set) var faultedTests: [String]?
+  package internal(set) var laps: ClosedRange<Int>?
 
   /// The name of the unchanged run.
   package init(showing signature: String) { self.signature = signature }
@@ -45,7 +47,8 @@ package struct RunName: Hashable, Sendable {
     }
     let held: [String] = stalls.map { "s" + String($0.text.map { $0 == ":" ? "_" : $0 }) }
     let faults: [String] = faultedTests.map { ["f" + $0.joined()] } ?? []
-    return ([signature] + mask + held + tests.map { "t" + $0 } + faults).joined(separator: "-")
+    let rest: [String] = tests.map { "t" + $0 } + faults + (laps.map { ["l" + $0.lapsText] } ?? [])
+    return ([signature] + mask + held + rest).joined(separator: "-")
   }
 
   /// Reads what `text` has written; nil for anything else.
@@ -74,6 +77,9 @@ package struct RunName: Hashable, Sendable {
     case "t" where isCode: tests.append(String(value))
     case "f" where faultedTests == nil && (isCode || value.isEmpty):
       faultedTests = isCode ? [String(value)] : []
+    case "l" where laps == nil:
+      laps = ClosedRange(laps: String(value))
+      return laps != nil
     default: return false
     }
     return true

@@ -36,6 +36,7 @@ package struct VariationOptions: Sendable {
     }
     choice.tests = try section.optional("tests")?.testNames() ?? []
     choice.faultedTests = try section.optional("faults_in")?.testNames()
+    choice.laps = try section.optional("laps")?.laps()
   }
 }
 
@@ -53,6 +54,14 @@ extension StrictValue {
       }
       return name
     }
+  }
+
+  fileprivate func laps() throws(ScenarioError) -> ClosedRange<Int> {
+    guard let laps = ClosedRange(laps: try string()) else {
+      throw failure(
+        "\(label) is the number of a lap, or a range of them", hint: #"such as "137" or "1_137""#)
+    }
+    return laps
   }
 
   fileprivate func stallLength() throws(ScenarioError) -> Nanoseconds {
@@ -78,6 +87,23 @@ extension FixedStall {
 
   /// The stall as a scenario and the option `--stalls` write it.
   package var text: String { "\(String(key, radix: 16)):\(DurationText.format(length))" }
+}
+
+extension ClosedRange<Int> {
+  /// The greatest number of a lap.
+  static let lastLap: Int = 100_000
+
+  /// Reads what `lapsText` has written.
+  init?(laps text: String) {
+    let ends: [Int?] = text.split(separator: "_", omittingEmptySubsequences: false).map { Int($0) }
+    guard ends.count <= 2, let first = ends[0], let last = ends[ends.count - 1], 1 <= first,
+      first <= last, last <= Self.lastLap
+    else { return nil }
+    self = first...last
+  }
+
+  /// Some laps as a scenario and the name of a run write them.
+  package var lapsText: String { count == 1 ? "\(lowerBound)" : "\(lowerBound)_\(upperBound)" }
 }
 
 extension TestName {

@@ -50,7 +50,7 @@ package struct VariationRound: Sendable {
   /// How many earlier runs have had a variation; nil if this run does not have it.
   func turn(of variation: Variation) -> UInt64? {
     guard !variation.isRandomSource else { return number }
-    precondition(variation != .focus, "the survey decides which runs are focused")
+    precondition(!variation.isOfCampaign, "the campaign decides on its focus and its laps")
     let (block, rows): (UInt64, UInt64) = (number / Self.length, Self.length - 1)
     guard number % Self.length > 0 else { return nil }
     // Each variation's pattern rotates at its own pace, so that later seeds have other combinations.
@@ -81,7 +81,7 @@ extension Variation {
     case .shortTransfers: 0b0100010
     case .speed: 0b0011001
     case .fileTimes: 0b1000011
-    case .hashSeeds, .randomBytes, .addresses, .schedule, .focus: 0b1111111
+    case .hashSeeds, .randomBytes, .addresses, .schedule, .focus, .laps: 0b1111111
     }
   }
 }

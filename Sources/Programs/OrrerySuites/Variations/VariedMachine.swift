@@ -55,7 +55,7 @@ package struct VariedMachine: Sendable {
     )
     round = draws.round(of: seed)
     (date, latestDate) = (programs.date, variations.latestDate)
-    applicable = Variation.allCases.filter { $0 != .focus }.filter {
+    applicable = Variation.allCases.filter { !$0.isOfCampaign }.filter {
       $0 == .speed
         ? programs.hasTests && programs.hasSlowNodes
         : programs.hasTests || $0 != .order && $0 != .packages
@@ -70,6 +70,7 @@ package struct VariedMachine: Sendable {
     }
     (conditions.pausesAtTests, faultedTests) = (programs.hasOrdinaryTests, choice.faultedTests)
     suite.selection = choice.tests.map(TestName.init(selector:))
+    (suite.laps, conditions.firstLap) = (choice.laps?.count ?? 1, choice.laps?.lowerBound)
     if choice.varied.contains(.focus), let found = draws.focus(round) {
       adopt(found, selecting: choice.tests == variations.choice.tests)
     }
@@ -132,7 +133,7 @@ package struct VariedMachine: Sendable {
     case .randomBytes: return "random numbers that the test does not seed"
     case .addresses: return "the addresses of objects in memory"
     case .schedule: return "the order in which threads and processes run"
-    case .focus: return nil
+    case .focus, .laps: return nil
     }
   }
 

@@ -42,6 +42,13 @@ final class ProgramRandomness {
 
   func drawAnew(from seed: UInt64) { randomness = Randomness(seed: seed) }
 
+  /// Goes on at another place of the sequences, so that later numbers do not depend on how many were used before.
+  func restart(at place: UInt64) {
+    for purpose in Purpose.allCases where purpose != .processIdentifier {
+      counts[Int(purpose.rawValue)] = place / 2
+    }
+  }
+
   func draw(_ purpose: Purpose) -> Draw {
     let index: Int = Int(purpose.rawValue)
     counts[index] += 1

@@ -44,6 +44,8 @@ package struct MachineConditions: Hashable, Sendable {
   package var fileTick: Nanoseconds?
   /// Whether the node pauses when its first test begins, so that it can go on with another seed from there.
   package var sharesStart: Bool = false
+  /// The number of each test's first lap; nil unless the run has laps.
+  package var firstLap: Int?
   /// Whether a test program ends its step at each `TestStage`, so that it can be held there.
   package var pausesAtTests: Bool = false
   /// The folder in which test runners find their order and selection, relative to `NodePaths.output`.

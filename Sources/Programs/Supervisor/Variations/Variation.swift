@@ -16,11 +16,15 @@ package enum Variation: String, CaseIterable, Codable, Sendable {
   case addresses, schedule
   /// The run shares its runner's start with other seeds, and has only the tests that its schedule can affect.
   case focus
+  /// The campaign also repeats tests many times in one process.
+  case laps
 
   /// The sources of randomness, which every seed draws anew; a seed varies only some of the others.
   package static let randomSources: [Variation] = [.hashSeeds, .randomBytes, .addresses, .schedule]
 
   package var isRandomSource: Bool { Self.randomSources.contains(self) }
+  /// Whether it is a way to spend a campaign's time, and no property of the machine.
+  package var isOfCampaign: Bool { self == .focus || self == .laps }
 }
 
 /// A stall that a run is to have, whatever its seed would draw.
@@ -48,6 +52,8 @@ package struct VariationChoice: Codable, Hashable, Sendable {
   package var tests: [String] = []
   /// The ordinary tests that may get faults, by the names that their runner announces; nil for all.
   package var faultedTests: [String]?
+  /// The laps that each test makes, until one fails; nil for a usual run. A lap's number decides what it draws.
+  package var laps: ClosedRange<Int>?
 
   package init() {}
 }

@@ -19,6 +19,8 @@ struct CampaignExtent {
   let forecast: (TimeInterval) -> String?
   /// See `CampaignOptions.causes`.
   let causes: TestCauses?
+  /// See `CampaignOptions.laps`.
+  let laps: TestLaps?
   /// See `CampaignOptions.control`.
   var control: TestControl?
   private let mostFailures: Int
@@ -33,7 +35,7 @@ struct CampaignExtent {
     part = options.part ?? earlier?.header.part ?? .all
     limits = CampaignLimits(options, resuming: earlier?.limits)
     deadline = limits.seconds.map(began.addingTimeInterval)
-    control = options.control
+    (control, laps) = (options.control, options.laps)
     mostFailures = options.mostFailures ?? .max
     secondsToShrink = options.timeToShrink?.timeInterval ?? 0
     (callersReasonToStop, forecast) = (options.reasonToStop, options.forecast)

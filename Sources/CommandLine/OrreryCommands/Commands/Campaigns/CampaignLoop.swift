@@ -144,6 +144,7 @@ struct CampaignLoop {
         // Workers that are about to be stopped must not compete with a rerun.
         guard reason == nil else { return true }
         announce(servers.check(&standing))
+        announce(makeLaps(isLast: false))
         results?.saveIfDue(standing)
         return false
       },
@@ -154,9 +155,22 @@ struct CampaignLoop {
       })
     cost.end()
     announce(servers.check(&standing))
+    if reason == nil { announce(makeLaps(isLast: true)) }
     progress.end(
       because: servers.edits.hasFound ? Self.edited : reason ?? "all runs have ended")
     if !servers.edits.hasFound { tellOfUnfinishedRun() }
+  }
+
+  /// Makes the laps of `orrery test` if they are due, and returns their findings.
+  private mutating func makeLaps(isLast: Bool) -> [CampaignResult.Group] {
+    let isOfLoad = { [extent] in extent.causes?.mayBeSensitiveToLoad($0) == true }
+    // After an edit, the laps have tested other code.
+    guard
+      let results = extent.laps?.make(
+        after: standing.result, isLast: isLast, unlessOfLoad: isOfLoad),
+      !servers.edits.check()
+    else { return [] }
+    return standing.note(results)
   }
 
   /// Keeps the logs of a run that an interrupt has cut off, and says how to watch it.
@@ -176,6 +190,7 @@ struct CampaignLoop {
     let file: ScenarioFile = files[run.scenario]
     if file.realTimeNotice == nil { sample.add(outcome, of: run) }
     extent.causes?.add(outcome)
+    extent.laps?.add(outcome)
     extent.control?.add(outcome)
     let new: [CampaignResult.Group] = standing.addFindings(
       of: reruns.verifying(outcome, of: file), in: run)

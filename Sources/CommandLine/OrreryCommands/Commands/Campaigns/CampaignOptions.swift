@@ -66,6 +66,8 @@ struct CampaignOptions {
   var forecast: (TimeInterval) -> String? = { _ in nil }
   /// For a campaign of `orrery test`, what follows its runs and then finds the causes of their failures.
   var causes: TestCauses?
+  /// For a campaign of `orrery test`, what repeats its tests in one process.
+  var laps: TestLaps?
   /// For a campaign of `orrery test`, the run without the simulation that ends it.
   var control: TestControl?
   /// For a campaign of `orrery test`, the command that all reports give for repeating a run.

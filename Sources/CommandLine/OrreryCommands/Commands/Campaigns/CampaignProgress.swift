@@ -100,7 +100,7 @@ struct CampaignProgress {
     StandardError.writeVerbatim(line.clear())
     let run: String =
       example.knownSeed.map { "\(RunReference(scenario: group.scenario, seed: $0))" }
-      ?? "control run"
+      ?? (example.isOfLaps ? "in a lap" : "control run")
     let subject: String = Self.test(failingIn: example) ?? example.property
     let state = isNew ? "NEW" : "ONGOING"
     write("\(clock) \(state)  \(example.signature) \(subject)  \(run)\n")

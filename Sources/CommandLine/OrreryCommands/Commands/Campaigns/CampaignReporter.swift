@@ -65,7 +65,7 @@ struct CampaignReporter {
     // Several failed tests share one run, and so its files.
     var ordinals: Set<UInt64> = []
     for group in campaign.review.result.groups.prefix(Self.mostLogFolders)
-    where !group.example.isOfControlRun && ordinals.insert(group.ordinal).inserted {
+    where group.example.knownSeed != nil && ordinals.insert(group.ordinal).inserted {
       guard let file = campaign.files.first(where: { $0.scenario.name == group.scenario }),
         file.runsServers, !Interrupt.isRequested,
         (try? campaign.servers.rerun(of: group.example.seed, in: file)) != nil

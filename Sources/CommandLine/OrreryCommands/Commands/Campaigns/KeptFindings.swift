@@ -26,7 +26,7 @@ struct KeptFindings {
   /// Adds what a campaign found; a folder in which nothing can be written keeps nothing.
   mutating func add(_ result: CampaignResult, of header: CampaignHeader) {
     guard !result.groups.isEmpty else { return }
-    for group in result.groups where !group.example.isOfControlRun {
+    for group in result.groups where group.example.knownSeed != nil {
       runs[group.example.signature] = header.example(of: group).description
     }
     try? OutputFile.write(StableJSON.line(runs) + "\n", to: Self.path, as: Self.role)

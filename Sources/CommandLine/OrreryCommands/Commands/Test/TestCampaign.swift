@@ -83,8 +83,13 @@ struct TestCampaign {
     options.printsHeading = false
     options.testReplay = replayCommand
     options.control = control
-    options.causes = TestCauses(
-      of: try context.product.scenario(path), jobs: options.jobs, in: context)
+    let file: ScenarioFile = try context.product.scenario(path)
+    options.causes = TestCauses(of: file, jobs: options.jobs, in: context)
+    let seconds: TimeInterval? = isDefault ? Self.defaultSeconds : options.limits.seconds
+    options.laps = TestLaps(
+      of: file, jobs: options.jobs,
+      within: seconds.map { .share(of: began + $0, isEndless: !isDefault) } ?? .afterRuns,
+      in: context)
     return options
   }
 

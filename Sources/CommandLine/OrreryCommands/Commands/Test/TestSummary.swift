@@ -1,6 +1,7 @@
-import ProtocolKit
 import Exploration
+import OrreryPlatform
 import OrrerySuites
+import ProtocolKit
 import Reporting
 import Supervisor
 import Terminal
@@ -53,6 +54,7 @@ struct TestSummary {
       )
     }
     writeLoadSensitiveRows()
+    writeRepetitions()
     writeExpectedErrors()
     let notes: [(label: String, sentences: [String])] = notes
     if !notes.isEmpty { context.print() }
@@ -108,6 +110,19 @@ struct TestSummary {
     }
     let omitted: Int = sensitive.count - Self.mostNames
     text.write("", lines: Self.rest(omitted, listedBy: "--json or --junit"))
+  }
+
+  private func writeRepetitions() {
+    let all: [String] = table.tests.compactMap { test in
+      test.laps?.repetition.map { "\(test.name) \($0)" }
+    }
+    guard !all.isEmpty else { return }
+    context.print()
+    text.write(
+      "repeated",
+      lines: wrap("These fail only after an earlier lap, and do not fail the command:")
+        + all.prefix(Self.mostNames).flatMap(wrap)
+        + Self.rest(all.count - Self.mostNames, listedBy: "--json"), style: .caution)
   }
 
   private func writeExpectedErrors() {
@@ -180,6 +195,32 @@ struct TestSummary {
     ]
   }
 
+  /// How many draws the passing tests have had, and so which rate of failure they may still have.
+  private var draws: [String] {
+    let counts: [Int] = table.tests.filter {
+      [.alwaysPasses, .passesWhenRun].contains($0.standing)
+    }
+    .map(\.draws)
+    let all: [Int] = table.tests.isEmpty && rows.isEmpty ? [table.runs] : counts
+    guard table.runs > 1, let least = all.min(), let most = all.max() else { return [] }
+    let first: String =
+      "each pass rests on \(most > least ? "at least " : "")\(TextLayout.counted(least, noun: "draw")) "
+      + "of random numbers and schedules, which makes a failure rate above \(Self.rate(excludedBy: least)) unlikely"
+    guard most >= least * 2 else { return [first] }
+    let best: [Int] = all.filter { $0 * 2 > most }
+    let bound: Int = best.min() ?? most
+    return [
+      first + "; \(TextLayout.counted(best.count, noun: "test")) had \(TextLayout.grouped(bound)) "
+        + "or more (\(Self.rate(excludedBy: bound)))"
+    ]
+  }
+
+  /// The rate of failure at which a test would pass so many draws only once in twenty tries, rounded up.
+  private static func rate(excludedBy draws: Int) -> String {
+    let tenths: Int = Int((1_000 * (1 - pow(0.05, 1 / Double(draws)))).rounded(.up))
+    return tenths >= 100 ? "\((tenths + 9) / 10) %" : "\(tenths / 10).\(tenths % 10) %"
+  }
+
   /// The first few names of the tests with a standing, as one sentence; none if there are no such tests.
   private func names(of standing: TestTable.Standing, after opening: String = "") -> [String] {
     let all: [String] = table.tests.filter { $0.standing == standing }.map(\.name)
@@ -209,7 +250,7 @@ struct TestSummary {
       ("fails", Self.rest(omitted, listedBy: "--json or --junit")),
       ("passes", names(of: .alwaysPasses) + partial + unnamedPasses),
       ("skipped", names(of: .skipped)),
-      ("runs", focus), ("stalls", stalls),
+      ("runs", focus), ("draws", draws), ("stalls", stalls),
       ("faults", faults),
       ("note", needsAdvice ? [advice] : []), ("waived", ClientSummary(review.result).waived),
       ("undecided", names(of: .undecided)),

@@ -74,6 +74,7 @@ struct TestVariations {
       add("vary", varied.map(\.rawValue))
       add("stalls", runName.stalls.map(\.text))
     }
+    if let laps = runName.laps { members.append(("laps", .text(laps.lapsText))) }
     let tests: NamedTests = try NamedTests(in: runName, of: scenario, seed: seed, in: context)
     select(tests[runName.tests] ?? [])
     if let faulted = runName.faultedTests.flatMap({ tests[$0] }) { add("faults_in", faulted) }

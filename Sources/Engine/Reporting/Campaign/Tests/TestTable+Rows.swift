@@ -125,6 +125,11 @@ extension TestTable {
       tally.leftOut.map { "left out of " + TextLayout.counted($0, noun: "focused run") } ?? ""
     let simulated: String = ([head] + clauses + [omission]).filter { !$0.isEmpty }
       .joined(separator: ", ")
+    if tally.failed == 0, test.standing == .flaky {
+      return
+        "failed in a lap, after it had passed \(TextLayout.counted(tally.passed, noun: "run")) and "
+        + TextLayout.counted(test.laps?.passed ?? 0, noun: "lap")
+    }
     guard test.standing == .failsInControl else { return simulated }
     return Self.rateOfControl + (tally.mentions == 0 ? "" : "; in the simulation, \(simulated)")
   }

@@ -39,13 +39,18 @@ package struct TestTable {
     package let findings: [CampaignResult.Group]
     /// Whether the baseline has all of those findings; nil without a baseline, and for a test that never failed.
     package let isKnown: Bool?
+    /// Nil if it has had no laps.
+    package let laps: LapTally?
+
+    /// The number of runs and laps that it has passed.
+    package var draws: Int { tally.passed.saturatingSum(with: laps?.passed ?? 0) }
 
     /// What its first failure needs; nil if that was not searched for.
     package var cause: FailureCause? { findings.first { !$0.standsForFurtherTests }?.cause }
 
     /// Why it failed in the control run, or else in the first run in which it did.
     package var message: String? {
-      standing == .failsInControl
+      standing == .failsInControl || tally.failure == nil
         ? findings.first?.example.subject?.test?.message : tally.failure?.message
     }
   }
@@ -82,12 +87,15 @@ package struct TestTable {
     let shared: [CampaignResult.Group] = groups.filter(\.standsForFurtherTests)
     (self.runs, self.namesPasses) = (runs, namesPasses)
     let index: FindingIndex = FindingIndex(of: groups.map(\.example))
+    let laps: [TestName: LapTally] = Dictionary((result.laps ?? []).map { ($0.test, $0) }) { $1 }
     var owned: Set<Int> = []
     tests = named.map { tally in
       let native: [Int] = ofControl[tally.id] ?? []
       let places: [Int] =
         native
-        + (tally.failed == 0 ? [] : index.places(about: tally)).filter { !native.contains($0) }
+        + (tally.failed == 0 && laps.isEmpty ? [] : index.places(about: tally)).filter {
+          !native.contains($0) && (tally.failed > 0 || groups[$0].example.isOfLaps)
+        }
       owned.formUnion(places)
       let own: [CampaignResult.Group] = places.map { groups[$0] }
       let findings: [CampaignResult.Group] = own.isEmpty && tally.failed > 0 ? shared : own
@@ -98,8 +106,11 @@ package struct TestTable {
         standing: isDoubted || !native.isEmpty
           ? isDoubted ? .undecided : .failsInControl
           : findings.areOnlySensitiveToLoad
-            ? .sensitiveToLoad : Self.standing(of: tally, in: runs, namesPasses: namesPasses),
-        findings: findings, isKnown: review.areKnown(findings.filter { !$0.isSensitiveToLoad }))
+            ? .sensitiveToLoad
+            : findings.contains(where: \.example.isOfLaps)
+              ? .flaky : Self.standing(of: tally, in: runs, namesPasses: namesPasses),
+        findings: findings, isKnown: review.areKnown(findings.filter { !$0.isSensitiveToLoad }),
+        laps: laps[tally.id])
     }
     otherFindings = groups.indices.filter { !owned.contains($0) }.map { groups[$0] }
       .filter { !$0.standsForFurtherTests }
@@ -189,7 +200,7 @@ package struct TestTable {
       suite.attempted.most
         - tests.count {
           $0.tally.failed > 0
-            || [.undecided, .expectedErrors, .failsInControl].contains($0.standing)
+            || [.undecided, .expectedErrors, .failsInControl, .flaky].contains($0.standing)
         })
   }
 

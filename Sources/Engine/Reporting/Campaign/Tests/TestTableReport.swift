@@ -29,6 +29,8 @@ enum TestTableReport {
     let name: String
     let outcome: TestTable.Standing
     let runs: Runs
+    let passed_laps: Int?
+    let failure_when_repeated: String?
     let stalled_runs: Int
     let faulted_runs: Int?
     let expected_errors: Int?
@@ -53,6 +55,7 @@ enum TestTableReport {
         unfinished: tally.runs(with: .unfinished),
         skipped: tally.runs(with: .skipped), undecided: tally.runs(with: .undecided),
         not_reached: table.runsThatMissed(test), left_out: tally.leftOut)
+      (passed_laps, failure_when_repeated) = (test.laps?.passed, test.laps?.repetition)
       stalled_runs = tally.stalled ?? 0
       (faulted_runs, expected_errors) = (tally.faulted, tally.expected)
       expected_error = tally.expectedError?.message

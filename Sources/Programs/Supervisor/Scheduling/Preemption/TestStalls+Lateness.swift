@@ -66,7 +66,7 @@ extension TestStalls {
     }
     renewIfDue(in: kernel)
     window.timeouts += 1
-    noteDependenceOnSchedule()
+    note(.timers)
     let draw: Draw = stalls.draw(for: Actor(thread), at: .timeout)
     let relative: Nanoseconds = (call.timeout / 2).doubled(
       times: draw.purpose(1).below(Self.latenessFactors))

@@ -4,29 +4,41 @@ import OrreryLinux
 /// Keeps a `TestUse` for each test; in doubt, a test depends on the schedule.
 extension TestStalls {
   /// The calls with which a lone thread meets time, a peer or chance, apart from waits that time out.
-  private static let callsOfChance: [Int] = [
-    "nanosleep", "clock_nanosleep", "alarm", "setitimer", "timer_settime", "timerfd_settime",
-    "socket", "getrandom",
-  ].compactMap { CallNumbers.byName[$0] }
+  private static let callsOfChance: [Int: TestUse.Touch] = {
+    let timers: [String] = [
+      "nanosleep", "clock_nanosleep", "alarm", "setitimer", "timer_settime", "timerfd_settime",
+    ]
+    let all: [(String, TestUse.Touch)] =
+      timers.map { ($0, .timers) } + [("socket", .sockets), ("getrandom", .randomBytes)]
+    return Dictionary(
+      uniqueKeysWithValues: all.compactMap { name, touch in
+        CallNumbers.byName[name].map { ($0, touch) }
+      })
+  }()
 
   /// Counts a trapped call for the present test.
   func countCall(of thread: TracedThread) {
     let last: Int = uses.count - 1
     uses[last].calls += 1
-    guard !uses[last].dependsOnSchedule, let runner else { return }
-    uses[last].dependsOnSchedule =
-      thread === runner
-      ? Self.callsOfChance.contains(thread.registers.call)
-      : sequence(first: thread.process, next: \.parent).contains { $0 === runner.process }
+    if let startOfUse { uses[last].realTime = .now - startOfUse }
+    guard let runner else { return }
+    if thread === runner {
+      if let touch = Self.callsOfChance[thread.registers.call] { note(touch) }
+    } else if !uses[last].touches.contains(.rivals),
+      sequence(first: thread.process, next: \.parent).contains(where: { $0 === runner.process })
+    {
+      note(.rivals)
+    }
   }
 
-  func beginUse(of name: String, by thread: TracedThread) {
-    uses.append(TestUse(name: name))
+  func beginUse(of name: String, by thread: TracedThread, isStart: Bool) {
+    uses.append(TestUse(name: name, isStart: isStart))
+    if startOfUse != nil { startOfUse = .now }
     // Goroutines take turns without any system call.
-    if thread.process.code.first?.table.isGo == true { noteDependenceOnSchedule() }
+    if thread.process.code.first?.table.isGo == true { note(.rivals) }
   }
 
-  func noteDependenceOnSchedule() { uses[uses.count - 1].dependsOnSchedule = true }
+  func note(_ touch: TestUse.Touch) { uses[uses.count - 1].touches.insert(touch) }
 
   /// Notes that the present test has read a file of the user's.
   func note(file path: String) { uses[uses.count - 1].files.insert(path) }

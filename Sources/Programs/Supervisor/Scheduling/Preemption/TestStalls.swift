@@ -37,6 +37,8 @@ final class TestStalls {
   var ticks: UInt64 = 0
   /// What each test has done; the last entry is that of the present one.
   var uses: [TestUse] = [TestUse(name: nil)]
+  /// When the present entry began, in real time; nil unless the run has laps, whose number is planned by that.
+  var startOfUse: ContinuousClock.Instant?
   unowned let stalls: NodeStalls
   private var draw: Draw
   private var reader: (any TestBoundaryReader)?
@@ -47,6 +49,8 @@ final class TestStalls {
   private(set) weak var runner: TracedThread?
   /// How many windows each name has had.
   private var occurrences: [String: UInt64] = [:]
+  /// How many laps each test has begun, and the number of the present lap; unused in a run without laps.
+  private var (laps, lap): ([String: Int], UInt64?) = ([:], nil)
 
   init(
     for stalls: NodeStalls, under conditions: MachineConditions, of runners: RunnerSupport?,
@@ -54,6 +58,7 @@ final class TestStalls {
   ) {
     (self.stalls, self.conditions, self.draw) = (stalls, conditions, draw)
     reader = runners?.reader
+    startOfUse = conditions.firstLap.map { _ in .now }
     window = TestWindow(
       of: nil, by: draw, load: TestLoad(budget: .zero, by: draw), at: .start, olderThreads: 0,
       after: nil)
@@ -115,7 +120,8 @@ final class TestStalls {
       running = []
       begin(name, by: thread, in: kernel)
     case .begins(let name): begin(name, by: thread, in: kernel)
-    case .continues(let name): if paused.remove(name) != nil { begin(name, by: thread, in: kernel) }
+    case .continues(let name):
+      if paused.remove(name) != nil { begin(name, by: thread, isStart: false, in: kernel) }
     case .pauses(let name):
       paused.insert(name)
       running.removeAll { $0.name == name }
@@ -133,7 +139,9 @@ final class TestStalls {
     }
   }
 
-  private func begin(_ name: String, by thread: TracedThread, in kernel: SimulatedKernel) {
+  private func begin(
+    _ name: String, by thread: TracedThread, isStart: Bool = true, in kernel: SimulatedKernel
+  ) {
     running.removeAll { $0.runner.hasEnded }
     // Go reports the end of a subtest only with that of its parent.
     let parent: String? = name.firstIndex(of: "/").map { String(name[..<$0]) }
@@ -144,7 +152,8 @@ final class TestStalls {
     if !isSubtest { running.append((name, thread.process)) }
     if conditions.sharesStart, uses.count == 1 { kernel.streams.step.hasBegunTests = true }
     if conditions.pausesAtTests, !isSubtest { kernel.streams.step.testStages.append(.test(name)) }
-    beginUse(of: name, by: thread)
+    if isStart, !isSubtest { beginLap(of: name, in: kernel) }
+    beginUse(of: name, by: thread, isStart: isStart)
     kernel.host?.sightings?.forgetLookups()
     label = name
     beginWindow(keyedBy: name, of: name, in: kernel)
@@ -152,10 +161,20 @@ final class TestStalls {
     if isAlone { prepareTick(of: thread, in: kernel) }
   }
 
+  /// Keys all that a test draws from here on by its lap, so that a run of that lap alone draws the same.
+  private func beginLap(of name: String, in kernel: SimulatedKernel) {
+    guard let first = conditions.firstLap else { return }
+    let number: UInt64 = UInt64(first + laps[name, default: 0])
+    laps[name, default: 0] += 1
+    if exchange(&lap, with: number) != number { occurrences = [:] }
+    kernel.randomness.restart(at: Digest(of: Array("\(number) \(name)".utf8)).value)
+  }
+
   private func beginWindow(keyedBy key: String, of test: String? = nil, in kernel: SimulatedKernel)
   {
     occurrences[key, default: 0] += 1
-    let own: Draw = draw.purpose(Digest(of: Array(key.utf8)).value).purpose(occurrences[key] ?? 0)
+    let own: Draw = (lap.map { draw.purpose($0) } ?? draw)
+      .purpose(Digest(of: Array(key.utf8)).value).purpose(occurrences[key] ?? 0)
     let overload: Nanoseconds? =
       own.purpose(1).happens(Self.overloadShare) ? conditions.load.overload : nil
     window = TestWindow(
@@ -202,7 +221,7 @@ final class TestStalls {
   /// Notes that a thread was created or has called `exec`; returns how long it waits for its parent, if it is starved.
   func headStart(of thread: TracedThread, by draw: Draw) -> Nanoseconds? {
     window.births += 1
-    noteDependenceOnSchedule()
+    note(.rivals)
     guard canStarve(thread), window.load.picks(.birth, by: draw.purpose(1)) else { return nil }
     window.starved[thread.number] = Self.starvedTurns
     return Slowness.headStart

@@ -1,11 +1,23 @@
 /// What one test has done from its beginning to that of the next, by which a campaign chooses the tests of later runs.
 package struct TestUse: Sendable {
+  /// What a test can meet that differs between two of its runs on one machine.
+  package enum Touch: Codable, Sendable {
+    /// Other threads, goroutines or processes.
+    case rivals
+    case timers, sockets, randomBytes
+  }
+
   /// The name that its runner has announced; nil for the stretch before the first test.
   package let name: String?
+  /// False if the test only goes on here, after others have had a turn.
+  package var isStart: Bool = true
   /// The number of system calls that the supervisor has trapped, which measures the cost alike on every machine.
   package internal(set) var calls: Int = 0
-  /// Whether the schedule or a stall can affect the test: it has had rival threads, timers, sockets or random bytes.
-  package internal(set) var dependsOnSchedule: Bool = false
+  /// The real time until its last trapped call; zero unless the run has laps. No run depends on it.
+  package internal(set) var realTime: Duration = .zero
+  package internal(set) var touches: Set<Touch> = []
+  /// Whether the schedule, a stall or chance can affect the test.
+  package var dependsOnSchedule: Bool { !touches.isEmpty }
   /// The real paths of the user's files that it has read; empty unless edits are being watched for.
   package internal(set) var files: Set<String> = []
 }

@@ -101,8 +101,9 @@ final class RerunWorkers: RerunPool {
       let run = StableJSON.read(text, as: ChangedRun.self)
     else { return nil }
     let capture: RunCapture = RunCapture(limit: 0)
+    let log: TestUseLog = TestUseLog()
     let experiment: Experiment = file.running {
-      $0.choice = run.choice
+      ($0.choice, $0.testUses) = (run.choice, log)
       if run.hasPlannedFaults { $0.recording = ServerRecording(capturing: false, details: capture) }
     }.experiment
     let record: RunRecord = experiment.run(seed: run.seed)
@@ -111,7 +112,8 @@ final class RerunWorkers: RerunPool {
       ? nil
       : experiment.simulation?(run.seed).outcome(
         of: record, without: Array(record.plan.entries.indices))
-    let report: RerunReport = RerunReport(calm ?? record.outcome, stalls: capture.stalls)
+    var report: RerunReport = RerunReport(calm ?? record.outcome, stalls: capture.stalls)
+    if run.choice.laps != nil { report.noteLaps(log.uses, in: record.outcome) }
     return .changedRun(encoded: StableJSON.line(report))
   }
 }

@@ -1,0 +1,93 @@
+import Exploration
+import OrreryPlatform
+import OrreryRunners
+import OrreryServers
+import OrrerySuites
+import ProtocolKit
+import Supervisor
+
+/// Gives the laps of `orrery test`, which `LapSearch` plans, their workers and their share of the time.
+final class TestLaps {
+  /// When the laps are made, and for how long.
+  enum Budget {
+    /// After the first round of seeds, for a part of the time until the runs end.
+    case share(of: Date, isEndless: Bool)
+    /// After the last run, for a part of the time that the runs took.
+    case afterRuns
+  }
+
+  /// The part of the remaining time that laps may take, and that of the time of a fixed number of runs.
+  private static let share: Double = 0.5
+  /// After a fixed number of runs they may take at least so many seconds, which is enough for a few cheap tests.
+  private static let leastSeconds: TimeInterval = 4
+
+  private let file: ScenarioFile
+  private let draws: MachineDraws
+  private let budget: Budget
+  private let jobs: Int
+  private let context: CommandContext
+  private let began: Date = Date()
+  private var lowestSeed: UInt64 = .max
+
+  /// Returns nil if the suite gets no laps: a suite that is ordered on purpose cannot lose tests, and servers keep data.
+  init?(of file: ScenarioFile, jobs: Int, within budget: Budget, in context: CommandContext) {
+    let words: [String] = context.arguments.words
+    guard let draws = MachineDraws(of: file.scenario),
+      [.laps, .order].allSatisfy(draws.variations.choice.varied.contains),
+      context.arguments[.with] == nil, context.arguments[.faults] == nil,
+      [words, TestRunner.namingEveryTest(words)].contains(where: SuitePlan.canRepeat)
+    else { return nil }
+    (self.file, self.draws, self.budget, self.jobs, self.context) = (
+      file, draws, budget, jobs, context
+    )
+  }
+
+  func add(_ outcome: Outcome) { lowestSeed = min(lowestSeed, outcome.seed) }
+
+  /// Makes the laps if they are due; `isLast` says that all runs have ended.
+  func make(
+    after result: CampaignResult, isLast: Bool,
+    unlessOfLoad isOfLoad: (CampaignResult.Group) -> Bool
+  )
+    -> LapResults?
+  {
+    guard result.laps == nil, result.runs >= VariationRound.length, lowestSeed != .max else {
+      return nil
+    }
+    let spent: TimeInterval = Date().timeIntervalSince(began)
+    let (seconds, isEndless): (TimeInterval, Bool)
+    switch budget {
+    case .share(let end, let endless):
+      (seconds, isEndless) = (end.timeIntervalSinceNow * Self.share, endless)
+    case .afterRuns where isLast:
+      (seconds, isEndless) = (max(Self.leastSeconds, spent * Self.share), false)
+    case .afterRuns: return nil
+    }
+    let failed: [SuiteFailure] = result.groups.filter { !isOfLoad($0) }.map(SuiteFailure.init)
+    let excluded: Set<TestName> = Set(failed.compactMap(\.unit))
+    let all: [TestTally] = (result.judged[0].tally?.tests ?? []).filter { !$0.name.isEmpty }
+    let tests: [TestName] = all.filter { $0.passed > 0 }.map { ($0.logName ?? $0.id).selectable }
+      .filter { !excluded.contains($0) }
+    return search(
+      tests, areAll: excluded.isEmpty, after: result, for: seconds, isEndless: isEndless)
+  }
+
+  /// Gives some tests all laps that fit into some seconds.
+  func search(
+    _ tests: [TestName], areAll: Bool, after result: CampaignResult, for seconds: TimeInterval,
+    isEndless: Bool
+  ) -> LapResults {
+    let workers: RerunWorkers = RerunWorkers(of: file, jobs: jobs, labelled: "laps", in: context)
+    defer { workers.finish() }
+    let lab: CauseLab = CauseLab(
+      reruns: Reruns(on: workers), draws: draws, runs: result.runs,
+      command: TypedSuiteCommand(context.arguments))
+    var search: LapSearch = LapSearch(of: tests, areAll: areAll, after: lowestSeed, in: lab)
+    let end: Date = Date() + seconds
+    let wholeRun: TimeInterval =
+      Date().timeIntervalSince(began) * Double(min(jobs, result.runs)) / Double(result.runs)
+    return search.run(wholeRun: .seconds(wholeRun), isEndless: isEndless) {
+      .seconds(max(0, end.timeIntervalSinceNow))
+    }
+  }
+}
