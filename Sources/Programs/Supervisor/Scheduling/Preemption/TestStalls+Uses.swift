@@ -5,10 +5,10 @@ import OrreryLinux
 extension TestStalls {
   /// The calls with which a lone thread meets time, a peer or chance, apart from waits that time out.
   private static let callsOfChance: [Int: TestUse.Touch] = {
-    let timers: [String] = [
+    let timers: [Substring] = [
       "nanosleep", "clock_nanosleep", "alarm", "setitimer", "timer_settime", "timerfd_settime",
     ]
-    let all: [(String, TestUse.Touch)] =
+    let all: [(Substring, TestUse.Touch)] =
       timers.map { ($0, .timers) } + [("socket", .sockets), ("getrandom", .randomBytes)]
     return Dictionary(
       uniqueKeysWithValues: all.compactMap { name, touch in
