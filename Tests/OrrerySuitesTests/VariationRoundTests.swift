@@ -4,7 +4,7 @@ import Testing
 @testable import OrrerySuites
 
 struct VariationRoundTests {
-  private let ofMachine = Variation.allCases.filter { !$0.isRandomSource && $0 != .focus }
+  private let ofMachine = Variation.allCases.filter { !$0.isRandomSource && !$0.isOfCampaign }
 
   private func turn(of variation: Variation, in seed: UInt64) -> UInt64? {
     VariationRound(of: seed, runsPerBoot: 1).turn(of: variation)
