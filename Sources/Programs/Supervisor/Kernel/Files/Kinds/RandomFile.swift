@@ -10,7 +10,7 @@ final class RandomFile: OpenFile {
   private static let longestHashSeed: Int = 32
 
   func read(_ access: FileAccess, in call: CallContext) -> Treatment {
-    call.kernel.stalls?.tests?.noteDependenceOnSchedule()
+    call.kernel.stalls?.tests?.note(.randomBytes)
     if case .buffer(let buffer) = access.transfer { return Self.fill(buffer, in: call) }
     guard let buffers = access.transfer.buffers(in: call.thread) else { return .failure(EFAULT) }
     return .answer(
