@@ -111,6 +111,7 @@ package struct TestResults {
         mentions[id]?.skipReason = log.secrets.masking(reason.trimmed)
       }
     }
+    let printed: SortedMap<TestID, Int64> = printedDurations
     let all: [(test: TestID, status: TestResult.Status)] = Attempts.outcomes(
       of: readings.map(\.event) + titles)
     return all.filter { !$0.test.name.isEmpty }.map { id, status in
@@ -120,10 +121,24 @@ package struct TestResults {
       result.source = facts[id]?.source.map {
         SourceLine($0.line, of: log.secrets.masking($0.file))
       }
-      result.duration = facts[id]?.duration
+      result.duration = facts[id]?.duration ?? printed[id]
       if status == .skipped { result.message = mentions[id]?.skipReason ?? "" }
       return Outcome(id: id, result: result)
     }
+  }
+
+  /// The nanoseconds that the line of each test's outcome states after its name.
+  private var printedDurations: SortedMap<TestID, Int64> {
+    let all: [(test: TestID, time: Nanoseconds)] = readings.compactMap { reading in
+      let index: Int = reading.line - log.droppedLines - 1
+      guard !reading.isRecorded, reading.event.status != nil, let test = reading.event.test,
+        log.lines.indices.contains(index), let rest = log.lines[index].after(test.name)
+      else { return nil }
+      return Nanoseconds(endOf: rest).map { (test, $0) }
+    }
+    var times: SortedMap<TestID, Int64> = SortedMap()
+    for (test, time) in all.sorted(by: { $0.test < $1.test }) { times[test] = time.count }
+    return times
   }
 
   /// The failed tests whose own output has one of some phrases, and whether a phrase stands apart from any test.
