@@ -1,3 +1,4 @@
+import Determinism
 import OrreryBase
 package import ProtocolKit
 
@@ -10,6 +11,10 @@ package struct ControlRun: Codable, Sendable {
   package var findings: [Finding] = []
   /// The tests that have passed although a simulated run has failed them, by the names that they have there.
   package var passedTests: [TestName] = []
+  /// The tests that have passed, and that no simulated run has named, such as doc tests; nil if there are none.
+  package var ownTests: [TestName]?
+  /// How often the command has been repeated after the first run; nil for never.
+  package var repetitions: Int?
   /// Whether the command has run its tests and succeeded.
   package var hasPassed: Bool = false
   /// Whether the command has come to its end.
@@ -28,6 +33,10 @@ package struct ControlRun: Codable, Sendable {
     both.findings += findings.filter { !known.contains($0.signature) }
     both.findings.sort { $0.kind < $1.kind }
     both.passedTests = (both.passedTests + passedTests).sorted().withoutRepeats
+    both.ownTests = (both.ownTests ?? ownTests).map {
+      ($0 + (ownTests ?? [])).sorted().withoutRepeats
+    }
+    both.repetitions = both.repetitions?.saturatingSum(with: repetitions ?? 0) ?? repetitions
     both.hasPassed = (both.hasPassed || hasPassed) && both.findings.isEmpty
     if hasEnded || !both.hasEnded {
       both.gaps = gaps + (hasEnded == both.hasEnded ? both.gaps : [])

@@ -84,8 +84,10 @@ struct CampaignLoop {
       !servers.edits.check()
     else { return }
     standing.note(run)
+    let aimed: [CampaignResult.Group] =
+      extent.laps?.aim(at: run, after: result).map { standing.note($0) } ?? []
     let groups: [CampaignResult.Group] = header.review(of: standing.result).result.groups
-    let own: [CampaignResult.Group] = groups.filter(\.example.isOfControlRun)
+    let own: [CampaignResult.Group] = aimed + groups.filter(\.example.isOfControlRun)
     results?.save(own.map { .init($0, replay: header.replay($0)) }, in: standing)
     for group in own {
       progress.announce(group, replay: header.replay(group), isNew: baseline?.isNew(group) ?? true)

@@ -4,6 +4,7 @@ import OrreryServers
 import OrrerySuites
 import Reporting
 import Scenarios
+import Supervisor
 import Terminal
 
 /// The campaign of `orrery test`, which has consecutive seeds, ends soon by default, and reports test by test.
@@ -12,10 +13,16 @@ struct TestCampaign {
   private static let defaultRuns: Int = 100
   /// The number of seeds with only `--for`, which is more than any campaign can make.
   private static let unlimitedRuns: Int = 1_000_000_000
-  /// Without `--runs` or `--for` the campaign ends after this time, so that a slow suite gets an answer soon.
-  private static let defaultSeconds: TimeInterval = 60
-  /// The default time limit only applies after this many runs, which try every variation.
-  private static let leastRuns: Int = Int(VariationRound.length)
+  /// Without `--runs` or `--for` the runs end after this time, which leaves the rest of a minute to the control run.
+  private static let defaultSeconds: TimeInterval = 40
+  /// By this time such a campaign should have ended; until then it goes on to its first round, which tries every variation.
+  private static let secondsInAll: TimeInterval = 55
+  /// It has at least this many runs, however slow they are: a calm one, and three that try most variations.
+  private static let leastRuns: Int = 4
+  /// The most time in which such a campaign repeats its control run.
+  private static let secondsOfRepetitions: TimeInterval = 10
+  /// With `--for`, the repetitions follow the runs, for this part of its time.
+  private static let shareOfRepetitions: Double = 0.1
   /// Without `--seed` the first seed is drawn from this range, so that replay commands are short.
   private static let firstSeeds: ClosedRange<UInt64> = 1...0xffff_ffff
 
@@ -82,7 +89,6 @@ struct TestCampaign {
     options.limits.runs = nil
     options.printsHeading = false
     options.testReplay = replayCommand
-    options.control = control
     let file: ScenarioFile = try context.product.scenario(path)
     options.causes = TestCauses(of: file, jobs: options.jobs, in: context)
     let seconds: TimeInterval? = isDefault ? Self.defaultSeconds : options.limits.seconds
@@ -90,6 +96,14 @@ struct TestCampaign {
       of: file, jobs: options.jobs,
       within: seconds.map { .share(of: began + $0, isEndless: !isDefault) } ?? .afterRuns,
       in: context)
+    options.control = control
+    if seconds != nil,
+      MachineDraws(of: file.scenario)?.variations.choice.varied.contains(.laps) == true
+    {
+      options.control?.repetitions =
+        options.limits.seconds.map { (.distantFuture, $0 * Self.shareOfRepetitions) }
+        ?? (began + Self.secondsInAll, Self.secondsOfRepetitions)
+    }
     return options
   }
 
@@ -104,8 +118,14 @@ struct TestCampaign {
   /// Returns why a campaign without `--runs` or `--for` has to stop, or nil if it may go on.
   private func defaultReasonToStop(_ result: CampaignResult) -> String? {
     guard result.runs >= Self.leastRuns else { return nil }
-    guard result.unknown.count < result.runs else { return "no run could be judged" }
-    let isOver: Bool = Date().timeIntervalSince(began) >= Self.defaultSeconds
+    if result.runs >= VariationRound.length, result.unknown.count == result.runs {
+      return "no run could be judged"
+    }
+    let spent: TimeInterval = Date().timeIntervalSince(began)
+    // One more run and the control run each take about as long as the average one, or less.
+    let isOver: Bool =
+      result.runs >= VariationRound.length
+      ? spent >= Self.defaultSeconds : spent + 2 * spent / Double(result.runs) >= Self.secondsInAll
     return isOver ? "the default time is over; --runs or --for finds rarer failures" : nil
   }
 

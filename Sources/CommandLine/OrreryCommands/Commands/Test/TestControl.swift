@@ -25,6 +25,8 @@ struct TestControl {
   private static let timeToBuild: Nanoseconds = .seconds(180)
   /// With `--for`, the default bound is at most this fraction of that time.
   private static let partsOfBudget: Int64 = 4
+  /// The most repetitions, which exclude the same rate of failure as a test's laps do.
+  private static let mostRepetitions: Int = 1_000
   /// How long all servers together may take to start.
   private static let secondsToStart: TimeInterval = 60
   /// How often a line is printed where nothing can be repainted.
@@ -38,6 +40,8 @@ struct TestControl {
   private let given: Nanoseconds?
   /// The user's command if it builds its tests; nil if the simulated runs execute the same.
   var building: [String]?
+  /// When its repetitions must have ended, and how many seconds they may take; nil if it has none.
+  var repetitions: (end: Date, seconds: TimeInterval)?
   /// The least virtual time of a run that did not hang, which is real time here.
   private var waiting: Nanoseconds?
 
@@ -69,21 +73,66 @@ struct TestControl {
     var progress: Progress = Progress(within: bound, in: context)
     defer { progress.end() }
     do {
-      var outcome: ControlOutcome = try ControlCluster(of: file.scenario) {
-        progress.goesOn(in: $0)
-      }.run(building)
-      // A test that steers the simulation fails without it, which only an experiment tells from a bug.
-      let known: Set<String> = Set(result.groups.map(\.example.signature))
-      if outcome.hasEnded, outcome.findings.contains(where: { !known.contains($0.signature) }),
-        let second = try? ControlCluster(
-          of: file.scenario, goingOnWhile: { progress.goesOn(in: $0) }),
-        let posing = try? second.run(building, posingAsSimulated: true)
-      {
-        outcome.excuseSteering(seenIn: posing)
+      let outcome: ControlOutcome = try outcome(of: building, in: file, beside: result, &progress)
+      var run: ControlRun = record(of: outcome, beside: result, within: bound)
+      if run.hasEnded, run.gaps.isEmpty, let (latest, seconds) = repetitions {
+        let end: Date = min(latest, Date() + seconds)
+        addRepetitions(to: &run, of: file, beside: result, until: end, &progress)
       }
-      return Interrupt.isRequested ? nil : record(of: outcome, beside: result, within: bound)
+      return Interrupt.isRequested && run.repetitions == nil ? nil : run
     } catch {
       return Interrupt.isRequested ? nil : Self.omitted(because: error.text)
+    }
+  }
+
+  private func outcome(
+    of words: [String]?, in file: ScenarioFile, beside result: CampaignResult,
+    knowing others: [Finding] = [], _ progress: inout Progress
+  ) throws(ControlCluster.Obstacle) -> ControlOutcome {
+    var clock: Progress = progress
+    defer { progress = clock }
+    let make = { (isPosing: Bool) throws(ControlCluster.Obstacle) -> ControlOutcome in
+      try ControlCluster(of: file.scenario) { clock.goesOn(in: $0) }
+        .run(words, posingAsSimulated: isPosing)
+    }
+    var outcome: ControlOutcome = try make(false)
+    // A test that steers the simulation fails without it, which only an experiment tells from a bug.
+    let known: Set<String> = Set((result.groups.map(\.example) + others).map(\.signature))
+    if outcome.hasEnded, outcome.findings.contains(where: { !known.contains($0.signature) }),
+      let posing = try? make(true)
+    {
+      outcome.excuseSteering(seenIn: posing)
+    }
+    return outcome
+  }
+
+  /// Repeats the tests as a plain loop would, each time in a fresh sandbox, until one fails that is not known to.
+  ///
+  /// They are not built again. A repetition begins only if the last one has shown that it will end in time.
+  private func addRepetitions(
+    to run: inout ControlRun, of file: ScenarioFile, beside result: CampaignResult, until end: Date,
+    _ progress: inout Progress
+  ) {
+    let simulated: [TestTally] = (result.judged[0].tally?.tests ?? []).filter { !$0.name.isEmpty }
+    let failing: [FailedTest] = (result.groups.map(\.example) + run.findings).compactMap(
+      \.subject?.test)
+    let known: Set<String> = Set(failing.map(\.fullName))
+    // The time of a command that builds says nothing about that of its tests.
+    var last: TimeInterval = building == nil ? progress.seconds : 0
+    while run.repetitions ?? 0 < Self.mostRepetitions, Date() + last < end, !Interrupt.isRequested {
+      progress.restart(until: end)
+      let earlier: [Finding] = run.findings
+      guard
+        let outcome = try? outcome(of: nil, in: file, beside: result, knowing: earlier, &progress),
+        outcome.hasEnded
+      else { return }
+      (run.repetitions, last) = ((run.repetitions ?? 0) + 1, progress.seconds)
+      let new: [Finding] = selected(outcome.findings, among: simulated).filter { finding in
+        finding.subject?.test.map { !known.contains($0.fullName) }
+          ?? (result.groups.isEmpty && earlier.isEmpty)
+      }
+      run.findings += new
+      guard new.isEmpty else { return }
     }
   }
 
@@ -134,6 +183,15 @@ struct TestControl {
     (run.hasEnded, run.hasPassed) = (outcome.hasEnded, outcome.hasPassed)
     run.findings = selected(outcome.findings, among: simulated)
     run.passedTests = Self.passed(simulated.filter { $0.failed > 0 }, in: outcome)
+    let seen: Set<String> = Set(simulated.flatMap { [$0.name, $0.logName?.name ?? $0.name] })
+    let own: [TestName] = native.filter {
+      $0.status == .passed && !seen.contains($0.name) && !seen.contains($0.logName?.name ?? $0.name)
+    }.map(\.id)
+    // Only a build tool has further tests, and a selection leaves out some that the simulation would have.
+    let isWhole: Bool =
+      building != nil && context.arguments.selectedTests.isEmpty
+      && context.arguments[.changed] == nil
+    run.ownTests = isWhole && !own.isEmpty ? own : nil
     run.coveredRefusals = outcome.hasEnded ? [ProgramStep.leakCheck] : []
     run.gaps = outcome.doubts.map { "in the control run, \($0)" }
     if !outcome.hasEnded {
@@ -165,14 +223,15 @@ struct TestControl {
     return tests.filter { test in
       let namesakes: [TestResult] = byName[test.name] ?? []
       let exact: [TestResult] = namesakes.filter { [$0.id, $0.logName].contains(test.id) }
-      return !namesakes.isEmpty
-        && (exact.isEmpty ? namesakes : exact).allSatisfy { $0.status == .passed }
+      // A test that hangs may have no name yet.
+      guard !namesakes.isEmpty else { return outcome.hasPassed }
+      return (exact.isEmpty ? namesakes : exact).allSatisfy { $0.status == .passed }
     }.map(\.id)
   }
 
   /// Keeps the time of the run, and shows it.
   private struct Progress {
-    private let bound: Nanoseconds
+    private var bound: Nanoseconds
     private let isQuiet: Bool
     private var line: ProgressLine?
     private var phase: ControlCluster.Phase = .servers
@@ -184,6 +243,14 @@ struct TestControl {
       line = context.diagnostics.canRepaint ? ProgressLine(on: context.diagnostics) : nil
       guard !isQuiet else { return }
       StandardError.write("\(RunProgress.clock) control run: the command, without the simulation\n")
+    }
+
+    /// How long the present phase has lasted.
+    var seconds: TimeInterval { Date().timeIntervalSince(began) }
+
+    /// Begins the time of a further run.
+    mutating func restart(until end: Date) {
+      (bound, began) = (.milliseconds(Int64(end.timeIntervalSinceNow * 1_000)), Date())
     }
 
     mutating func goesOn(in phase: ControlCluster.Phase) -> Bool {

@@ -164,7 +164,7 @@ struct TestSummary {
 
   /// How many tests have met a stall; nothing if the runner does not name its tests as they run.
   private var stalls: [String] {
-    let count: Int = table.tests.count { $0.standing != .skipped }
+    let count: Int = table.tests.count { ![.skipped, .passesInControl].contains($0.standing) }
     return table.stalled == 0
       ? []
       : [
@@ -206,13 +206,17 @@ struct TestSummary {
     let first: String =
       "each pass rests on \(most > least ? "at least " : "")\(TextLayout.counted(least, noun: "draw")) "
       + "of random numbers and schedules, which makes a failure rate above \(Self.rate(excludedBy: least)) unlikely"
-    guard most >= least * 2 else { return [first] }
+    let native: [String] =
+      review.result.control?.repetitions.map {
+        ["the command also ran \(TextLayout.grouped($0 + 1)) times without the simulation"]
+      } ?? []
+    guard most >= least * 2 else { return [first] + native }
     let best: [Int] = all.filter { $0 * 2 > most }
     let bound: Int = best.min() ?? most
     return [
       first + "; \(TextLayout.counted(best.count, noun: "test")) had \(TextLayout.grouped(bound)) "
         + "or more (\(Self.rate(excludedBy: bound)))"
-    ]
+    ] + native
   }
 
   /// The rate of failure at which a test would pass so many draws only once in twenty tries, rounded up.

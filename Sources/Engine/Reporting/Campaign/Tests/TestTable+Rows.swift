@@ -35,7 +35,11 @@ extension TestTable {
   /// The reason for skips is cut to this many characters in the headline, which should stay one line.
   private static let longestReason: Int = 50
 
-  private static let rateOfControl: String = "failed in the control run"
+  private var rateOfControl: String {
+    review.result.control?.repetitions.map {
+      "failed in a control run, of which there were \(TextLayout.grouped($0 + 1))"
+    } ?? "failed in the control run"
+  }
 
   /// The rows of all failures: the new before the known, and within those wrong answers first, then the flaky.
   package var rows: [Row] { allRows.filter { $0.standing != .sensitiveToLoad } }
@@ -98,6 +102,10 @@ extension TestTable {
       item(count(.expectedErrors), "with only expected errors", "with only expected errors", nil),
       item(count(.undecided), "undecided", "undecided", nil), passes,
       item(count(.passesWhenRun), "passes whenever it runs", "pass whenever they run", nil),
+      item(
+        count(.passesInControl), "passed in the control run alone",
+        "passed in the control run alone",
+        nil),
       item(skipped, "skipped" + quotedSkipReason, "skipped" + quotedSkipReason, nil),
     ].compactMap(\.self)
   }
@@ -125,13 +133,14 @@ extension TestTable {
       tally.leftOut.map { "left out of " + TextLayout.counted($0, noun: "focused run") } ?? ""
     let simulated: String = ([head] + clauses + [omission]).filter { !$0.isEmpty }
       .joined(separator: ", ")
+    if test.standing == .passesInControl { return "passed in the control run, which alone has it" }
     if tally.failed == 0, test.standing == .flaky {
       return
         "failed in a lap, after it had passed \(TextLayout.counted(tally.passed, noun: "run")) and "
         + TextLayout.counted(test.laps?.passed ?? 0, noun: "lap")
     }
     guard test.standing == .failsInControl else { return simulated }
-    return Self.rateOfControl + (tally.mentions == 0 ? "" : "; in the simulation, \(simulated)")
+    return rateOfControl + (tally.mentions == 0 ? "" : "; in the simulation, \(simulated)")
   }
 
   private static func rate(ofFailures failures: Int, in runs: Int) -> String {
@@ -186,7 +195,7 @@ extension TestTable {
       findings.areOnlySensitiveToLoad ? .sensitiveToLoad : failures < runs ? .flaky : .alwaysFails
     return Row(
       name: name, standing: isOfControl ? .failsInControl : simulated,
-      rate: isOfControl ? Self.rateOfControl : Self.rate(ofFailures: failures, in: runs),
+      rate: isOfControl ? rateOfControl : Self.rate(ofFailures: failures, in: runs),
       examples: findings.isEmpty
         ? fallback : findings.map { example(of: $0, text: $0.example.plainDetail) },
       isKnown: review.areKnown(findings.filter { !$0.isSensitiveToLoad }))

@@ -23,6 +23,8 @@ package struct TestTable {
     case expectedErrors = "expected_errors"
     /// It failed in the control run, and no simulated run has a finding about it.
     case failsInControl = "fails_in_control_run"
+    /// Only the control run has it, and it passed there.
+    case passesInControl = "passes_in_control_run"
 
     package var isFailing: Bool {
       [.flaky, .alwaysFails, .failsWhenRun, .failsInControl].contains(self)
@@ -81,6 +83,9 @@ package struct TestTable {
     let touched: Set<String> = Set((review.caveats + review.caveatsOfRuns).flatMap(\.touches))
     let runs: Int = Self.runsThatCount(of: judged, in: result)
     var named: [TestTally] = Self.joiningSpellings(of: all.filter { !$0.name.isEmpty }, in: runs)
+    let simulated: Set<TestName> = Set(named.map(\.id))
+    let onlyNative: Set<TestName> = Set(result.control?.ownTests ?? []).subtracting(simulated)
+    named = (named + onlyNative.map(TestTally.init(ofUnseen:))).sorted { $0.id < $1.id }
     let ofControl: [TestName: [Int]] = Self.placesOfControlRun(in: groups, adding: &named)
     let namesPasses: Bool = unnamed?.passed ?? 0 == 0 && named.contains { $0.passed > 0 }
     let namesakes: [String: Int] = Dictionary(named.map { ($0.name, 1) }, uniquingKeysWith: +)
@@ -90,25 +95,20 @@ package struct TestTable {
     let laps: [TestName: LapTally] = Dictionary((result.laps ?? []).map { ($0.test, $0) }) { $1 }
     var owned: Set<Int> = []
     tests = named.map { tally in
-      let native: [Int] = ofControl[tally.id] ?? []
-      let places: [Int] =
-        native
-        + (tally.failed == 0 && laps.isEmpty ? [] : index.places(about: tally)).filter {
-          !native.contains($0) && (tally.failed > 0 || groups[$0].example.isOfLaps)
-        }
+      let places: [Int] = index.places(about: tally, after: ofControl[tally.id] ?? [])
       owned.formUnion(places)
       let own: [CampaignResult.Group] = places.map { groups[$0] }
       let findings: [CampaignResult.Group] = own.isEmpty && tally.failed > 0 ? shared : own
       let isDoubted: Bool =
         !findings.isEmpty && findings.allSatisfy { touched.contains($0.example.signature) }
+      let standing: Standing =
+        isDoubted
+        ? .undecided
+        : Self.standing(by: findings) ?? (onlyNative.contains(tally.id) ? .passesInControl : nil)
+          ?? Self.standing(of: tally, in: runs, namesPasses: namesPasses)
       return Test(
         tally: tally, name: Self.name(of: tally, isUnique: namesakes[tally.name] == 1),
-        standing: isDoubted || !native.isEmpty
-          ? isDoubted ? .undecided : .failsInControl
-          : findings.areOnlySensitiveToLoad
-            ? .sensitiveToLoad
-            : findings.contains(where: \.example.isOfLaps)
-              ? .flaky : Self.standing(of: tally, in: runs, namesPasses: namesPasses),
+        standing: standing,
         findings: findings, isKnown: review.areKnown(findings.filter { !$0.isSensitiveToLoad }),
         laps: laps[tally.id])
     }
@@ -146,6 +146,13 @@ package struct TestTable {
   private static func name(of test: TestTally, isUnique: Bool) -> String {
     guard test.isFromReport != true else { return test.id.dotted }
     return isUnique || test.group.isEmpty ? test.name : "\(test.name) (\(test.group))"
+  }
+
+  /// The standing of a test whose findings say more than the tally of its runs.
+  private static func standing(by findings: [CampaignResult.Group]) -> Standing? {
+    if findings.contains(where: \.example.isOfControlRun) { return .failsInControl }
+    if findings.areOnlySensitiveToLoad { return .sensitiveToLoad }
+    return findings.contains(where: \.example.isOfLaps) ? .flaky : nil
   }
 
   private static func standing(of test: TestTally, in runs: Int, namesPasses: Bool) -> Standing {

@@ -4,6 +4,7 @@ import OrreryRunners
 import OrreryServers
 import OrrerySuites
 import ProtocolKit
+import Reporting
 import Supervisor
 
 /// Gives the laps of `orrery test`, which `LapSearch` plans, their workers and their share of the time.
@@ -20,6 +21,8 @@ final class TestLaps {
   private static let share: Double = 0.5
   /// After a fixed number of runs they may take at least so many seconds, which is enough for a few cheap tests.
   private static let leastSeconds: TimeInterval = 4
+  /// The seconds of laps for a test that is known to fail without the simulation.
+  private static let secondsOfAim: TimeInterval = 10
 
   private let file: ScenarioFile
   private let draws: MachineDraws
@@ -68,13 +71,30 @@ final class TestLaps {
     let all: [TestTally] = (result.judged[0].tally?.tests ?? []).filter { !$0.name.isEmpty }
     let tests: [TestName] = all.filter { $0.passed > 0 }.map { ($0.logName ?? $0.id).selectable }
       .filter { !excluded.contains($0) }
+    let wholeRun: TimeInterval = spent * Double(min(jobs, result.runs)) / Double(result.runs)
     return search(
-      tests, areAll: excluded.isEmpty, after: result, for: seconds, isEndless: isEndless)
+      tests, areAll: excluded.isEmpty, costing: wholeRun, after: result, for: seconds,
+      isEndless: isEndless)
+  }
+
+  /// Seeks a seed for the tests that have failed only in a control run; nil if there are none.
+  func aim(at run: ControlRun, after result: CampaignResult) -> LapResults? {
+    let all: [TestTally] = result.judged[0].tally?.tests ?? []
+    let index: TallyIndex = TallyIndex(of: all)
+    let flaky: Set<Int> = Set(result.groups.map(\.example).flatMap(index.places))
+    let tests: [TestName] = run.findings.flatMap(index.places)
+      .filter { all[$0].passed > 0 && !flaky.contains($0) }.map { all[$0].logName ?? all[$0].id }
+    guard run.repetitions != nil, lowestSeed != .max, !tests.isEmpty else { return nil }
+    // Other seeds than those of the earlier laps.
+    lowestSeed &+= UInt64(VariationRound.length)
+    return search(
+      tests, areAll: false, costing: 0, after: result, for: Self.secondsOfAim, isEndless: true)
   }
 
   /// Gives some tests all laps that fit into some seconds.
-  func search(
-    _ tests: [TestName], areAll: Bool, after result: CampaignResult, for seconds: TimeInterval,
+  private func search(
+    _ tests: [TestName], areAll: Bool, costing wholeRun: TimeInterval, after result: CampaignResult,
+    for seconds: TimeInterval,
     isEndless: Bool
   ) -> LapResults {
     let workers: RerunWorkers = RerunWorkers(of: file, jobs: jobs, labelled: "laps", in: context)
@@ -84,8 +104,6 @@ final class TestLaps {
       command: TypedSuiteCommand(context.arguments))
     var search: LapSearch = LapSearch(of: tests, areAll: areAll, after: lowestSeed, in: lab)
     let end: Date = Date() + seconds
-    let wholeRun: TimeInterval =
-      Date().timeIntervalSince(began) * Double(min(jobs, result.runs)) / Double(result.runs)
     return search.run(wholeRun: .seconds(wholeRun), isEndless: isEndless) {
       .seconds(max(0, end.timeIntervalSinceNow))
     }
