@@ -1,4 +1,5 @@
 """The report of a sanitizer is quoted, and signed by its kind and place."""
+import shutil
 import subprocess
 
 import pytest
@@ -40,6 +41,15 @@ def test_a_report_that_is_meant_for_a_file_is_seen(lab, sanitizer, variable, kin
     lab.write("t.c", PROGRAM)
     subprocess.run(f"gcc -g -fsanitize={sanitizer} t.c -o t".split(), cwd=lab.folder, check=True)
     assert f"reported {kind}" in run(lab, ["/usr/bin/env", f"{variable}=log_path=/tmp/report", "./t"], 1)
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not shutil.which("go"), reason="needs go")
+def test_a_race_of_go_that_is_meant_for_a_file_is_seen(lab):
+    lab.write("t.go", 'package main\nimport "time"\nvar n int\n'
+              "func main() { go func() { n++ }(); time.Sleep(time.Second); n++ }\n")
+    subprocess.run("go build -race -o t t.go".split(), cwd=lab.folder, check=True)
+    assert "reported data race" in run(lab, ["/usr/bin/env", "GORACE=log_path=/tmp/report exitcode=0", "./t"], 1)
 
 
 def test_other_errors_are_no_reports(lab):

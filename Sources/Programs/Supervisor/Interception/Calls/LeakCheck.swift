@@ -11,9 +11,9 @@ struct LeakCheck: CallHandler {
   static let untraced: UInt32 = 0x80_0000
   /// The variable with LeakSanitizer's options, which AddressSanitizer reads too, after its own.
   private static let variable: String = "LSAN_OPTIONS"
-  /// The variables of all sanitizers.
+  /// The variables of all sanitizers; Go's race detector is ThreadSanitizer with a variable of its own.
   private static let variables: [String] = [
-    variable, "ASAN_OPTIONS", "MSAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS",
+    variable, "ASAN_OPTIONS", "MSAN_OPTIONS", "TSAN_OPTIONS", "UBSAN_OPTIONS", "GORACE",
   ]
 
   let call: CallContext
