@@ -256,7 +256,8 @@ def test_tests_with_one_cause_share_a_row_with_a_command_for_the_users_machine(l
     assert failures and all("cause: the time zone is" in failure.text for failure in failures)
 
 
-@pytest.mark.parametrize("form, name", [("PEM", "testdata/server_test.go"), ("DER", "server.der")])
+@pytest.mark.parametrize("form, name", [("PEM", "testdata/server_test.go"), ("DER", "server.der"),
+                                        ("PEM", "ca.txt"), ("DER", "identity")])
 def test_no_date_is_beyond_a_certificate_of_the_workspace(lab, form, name):
     certificate = subprocess.run(
         ["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", lab.folder / "key", "-subj", "/CN=t",
@@ -264,6 +265,43 @@ def test_no_date_is_beyond_a_certificate_of_the_workspace(lab, form, name):
     lab.write(name, certificate)
     check = f"openssl x509 -inform {form} -in {name} -noout -checkend 0"
     assert "dates after 2" in lab.orrery(f"test -q --jobs 1 --seed 1 --runs 8 -- {check}", 0, PATH=PATH)
+
+
+def certify(lab, name):
+    (lab.folder / name).parent.mkdir(exist_ok=True)
+    subprocess.run(f"openssl req -x509 -newkey ed25519 -nodes -keyout key -subj /CN=t -days 60 -out {name}".split(),
+                   cwd=lab.folder, check=True, capture_output=True)
+
+
+def test_a_store_whose_dates_are_encrypted_keeps_the_day(lab):
+    certify(lab, "c")
+    subprocess.run("openssl pkcs12 -export -in c -inkey key -passout pass:x -out store".split(), cwd=lab.folder,
+                   check=True)
+    (lab.folder / "c").unlink()
+    lab.write("t.sh", "openssl pkcs12 -in store -passin pass:x -nokeys | openssl x509 -noout -checkend 0")
+    assert "dates after 2" in lab.orrery("test -q --jobs 1 --seed 1 --runs 8 -- sh t.sh", 0, PATH=PATH)
+
+
+def test_the_clock_starts_before_a_certificate_expires_that_does_not_last_until_midnight(lab):
+    lab.write("ca.cnf", "[ca]\ndefault_ca=d\n[d]\ndatabase=index\nnew_certs_dir=.\nrand_serial=yes\npolicy=p\n"
+              "default_md=default\n[p]\nCN=supplied\n")
+    lab.write("index", "")
+    subprocess.run("openssl req -new -newkey ed25519 -nodes -keyout key -subj /CN=t -out request && openssl ca -batch "
+                   "-config ca.cnf -selfsign -keyfile key -in request -out c.pem "
+                   "-enddate $(date -u -d '+50 minutes' +%Y%m%d%H%M%SZ)",
+                   shell=True, cwd=lab.folder, check=True, capture_output=True)
+    lab.orrery("test -q --jobs 1 --seed 1 --runs 4 -- openssl verify -CAfile c.pem c.pem", 0, PATH=PATH)
+
+
+@pytest.mark.parametrize("script", [
+    "openssl verify -CAfile vendor/c vendor/c",
+    'echo 1..1; if said=$(openssl verify -CAfile vendor/c vendor/c 2>&1); then echo ok 1 - verifies; else '
+    'echo not ok 1 - verifies; echo "  ---"; echo "  message:" $said; echo "  ..."; exit 1; fi'], ids=["exit", "test"])
+def test_a_certificate_that_only_a_moved_date_outlasts_is_no_finding(lab, script):
+    certify(lab, "vendor/c")
+    lab.write("t.sh", script)
+    text = lab.orrery("test -q --jobs 1 --seed 1 --runs 6 -- sh t.sh", 2, PATH=PATH)
+    assert "keep the day with --pin date" in text and "flaky" not in text
 
 
 def test_a_scenario_can_ask_for_variations(lab):

@@ -29,11 +29,30 @@ struct CertificateError {
   func hint(under options: ServerOptions) -> String {
     let reason: String =
       isCertain ? "is expired or not yet valid" : "is invalid, perhaps by its dates"
-    let date: String = options.date.hasTimeOfDay ? "\(options.date.time)" : options.date.time.day
+    let start: CalendarTime = options.machine?.start ?? options.date.time
+    let date: String = options.date.hasTimeOfDay ? "\(start)" : start.day
     let expires: Bool = options.programs.contains { $0.service?.expiry != nil }
     let isOfWorkspace: Bool = options.programs.last?.layout.workspace != nil
-    return "\(node) reported a certificate that \(reason): the nodes' date is \(date), "
-      + "which system.options.date sets" + (isOfWorkspace ? ", or --date of orrery test" : "")
+    let setting: String =
+      "system.options.date sets" + (isOfWorkspace ? ", or --date of orrery test" : "")
+    return "\(node) reported a certificate that \(reason): the nodes' date is \(date), which "
+      + (start.day == options.date.time.day ? setting : "the seed has drawn")
       + (expires ? ", and a mock has certificate_expires" : "")
+  }
+}
+
+extension CertificateError {
+  /// Why a failure with such a report shows nothing about the tests; nil unless the seed's date may be its only cause.
+  ///
+  /// Any certificate expires some day. The runs that keep the scenario's day still find what a program does wrong.
+  static func doubt(about report: [String], of node: NodeID, under options: ServerOptions)
+    -> String?
+  {
+    guard let day = options.machine?.start.day, day != options.date.time.day,
+      !options.programs.contains(where: { $0.service?.expiry != nil }),
+      report.contains(where: { CertificateError(in: $0, of: node) != nil })
+    else { return nil }
+    return "\(node) rejected a certificate after Orrery had moved the date to \(day), "
+      + "by which it may have expired; keep the day with --pin date"
   }
 }

@@ -61,7 +61,7 @@ final class Verdicts {
     _ rule: ServerRule, with symptom: Symptom, at node: HostedNode, hints: [String] = [],
     cause: ProgramFailure? = nil, quotesLog: Bool = true
   ) {
-    guard failure == nil else { return }
+    guard failure == nil, !excusesByDate(symptom, of: node, under: rule) else { return }
     let isAboutEnd: Bool = [.starts, .keepsRunning, .recovers].contains(rule)
     let log: LogQuote =
       isAboutEnd
@@ -124,7 +124,24 @@ final class Verdicts {
   func alsoFail(
     _ rule: ServerRule, with symptom: Symptom, at node: HostedNode, quoting log: LogQuote? = nil
   ) {
+    guard !excusesByDate(symptom, of: node, under: rule) else { return }
     alsoFail(violation(of: rule, with: symptom, at: node, log: log))
+  }
+
+  /// Leaves the run undecided if a failed test reports a certificate that the seed's date may have outlasted.
+  private func excusesByDate(_ symptom: Symptom, of node: HostedNode, under rule: ServerRule)
+    -> Bool
+  {
+    guard rule == .testPasses, log.certificateError != nil || symptom.facts.test != nil else {
+      return false
+    }
+    var report: [String] = symptom.facts.programEnd == nil ? [] : node.log.ending.lines
+    if let test = symptom.facts.test { report = [test.message, test.error].compactMap(\.self) }
+    guard let reason = CertificateError.doubt(about: report, of: node.id, under: options) else {
+      return false
+    }
+    leaveUndecided(rule, because: reason)
+    return true
   }
 
   /// Records a violation that was certain at an instant, where its story ends, and lets the run go on.

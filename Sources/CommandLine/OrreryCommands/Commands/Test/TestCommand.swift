@@ -35,8 +35,10 @@ struct TestCommand {
     let prepared: TestRunner.Prepared = try runner.prepare()
     control?.building = prepared.building
     // The build has made the newest files.
+    let certificates: WorkspaceCertificates = WorkspaceCertificates()
     let date: String =
-      chosenDate ?? base[["system", "options", "date"]]?.scalar ?? TestDate.afterFiles(in: context)
+      chosenDate ?? base[["system", "options", "date"]]?.scalar
+      ?? TestDate.afterFiles(within: certificates, in: context)
     var scenario: TestScenario = TestScenario(
       of: prepared.simulated, named: context.arguments.words[0], on: date, around: base)
     if let changed {
@@ -53,7 +55,7 @@ struct TestCommand {
       control?.note(length: calm.length)
     }
     // The faults are placed before this, so that a replay with fewer variations has the same ones.
-    scenario.vary(by: variations.section(from: date))
+    scenario.vary(by: variations.section(from: date, within: certificates))
     let path: String = try scenario.write()
     let campaign: TestCampaign = TestCampaign(
       context, date: date, base: changed?.commit, control: control)

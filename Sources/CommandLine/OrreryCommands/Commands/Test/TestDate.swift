@@ -8,6 +8,9 @@ enum TestDate {
   /// The folders that change without a change of the project.
   private static var ignoredFolders: [String] { [".git"] + StateFolder.names }
 
+  /// How long a certificate must outlast the start of the clock, so that the run is over by then.
+  private static let roomForRun: Int = 3_600
+
   /// Returns the value of `--date`, or else the date of a campaign that is resumed; nil without either.
   static func given(in context: CommandContext) throws(CommandFailure) -> String? {
     guard let text = context.arguments[.date] else { return try resumed(in: context) }
@@ -31,13 +34,23 @@ enum TestDate {
   ///
   /// A whole day keeps the scenario the same through a day's edits, and for shards that are checked out on one day.
   /// A longer period would outlast a certificate that is valid for one day.
-  static func afterFiles(in context: CommandContext) -> String {
+  /// If a certificate that is valid now does not last until that day, the result is the second after the newest file.
+  static func afterFiles(within certificates: WorkspaceCertificates, in context: CommandContext)
+    -> String
+  {
     let lastDay: CalendarTime? = CalendarTime("\(CalendarTime.years.upperBound)-12-31")
     guard
       let file = NewestFile(in: ".", ignoring: ignoredFolders, before: lastDay?.seconds ?? .max),
       file.seconds >= CalendarTime.usual.seconds
     else { return CalendarTime.usual.day }
-    let day: String = CalendarTime(seconds: file.seconds).adding(days: 1).day
+    let next: CalendarTime = CalendarTime(seconds: file.seconds + 1)
+    let now: CalendarTime = CalendarTime(seconds: max(next.seconds, time(nil)))
+    var day: String = CalendarTime(seconds: file.seconds).adding(days: 1).day
+    if let expiry = certificates.firstExpiry(after: now), let midnight = CalendarTime(day),
+      expiry.seconds < midnight.seconds + roomForRun
+    {
+      day = next.description
+    }
     // The clock of a file server may be somewhat ahead.
     if file.seconds > time(nil) + CalendarTime.secondsPerDay {
       StandardError.write(

@@ -84,9 +84,9 @@ struct TestVariations {
   mutating func select(_ tests: [String]) { if !tests.isEmpty { add("tests", tests) } }
 
   /// The section for a scenario whose clock usually starts on a date.
-  func section(from date: String) -> JSON5Value {
+  func section(from date: String, within certificates: WorkspaceCertificates) -> JSON5Value {
     let expiry: CalendarTime? = CalendarTime(date).flatMap {
-      WorkspaceCertificates.firstExpiry(after: $0)
+      certificates.firstExpiry(after: $0)
     }
     return .object(of: members + (expiry.map { [("latest_date", .text($0.description))] } ?? []))
   }

@@ -3,15 +3,21 @@ import OrreryPlatform
 import Supervisor
 import Text
 
-/// Finds out when the certificates in the current folder expire, so that no seed draws a later date.
-enum WorkspaceCertificates {
+/// Finds out when the certificates in the current folder expire, so that no run has a later date.
+///
+/// A file is known by its content, since a project may give it any name.
+struct WorkspaceCertificates {
   /// The folders of tools, builds and dependencies, whose certificates are not those of the tests.
   private static let ignoredFolders: [String] =
     [".git", "node_modules", "site-packages", "vendor", "target", ".build"] + StateFolder.names
-  /// The endings of files that may hold certificates in binary form.
-  private static let binaryEndings: [String] = [".der", ".cer", ".crt", ".jks"]
-  /// Any other file is read only if its path has one of these words.
-  private static let signs: [String] = [".pem", "cert", "tls", "ssl", "test", "spec", "fixture"]
+  /// How files in binary form begin: DER with a long sequence, and Java's key stores JKS and JCEKS.
+  private static let binaryStarts: [[UInt8]] = [
+    [0x30, 0x82], [0x30, 0x81], [0x30, 0x80], [0xfe, 0xed, 0xfe, 0xed], [0xce, 0xce, 0xce, 0xce],
+  ]
+  /// The version of PKCS #12, which follows the length of its outer sequence, and the tag of its content.
+  private static let sealedVersion: [UInt8] = [0x02, 0x01, 0x03, 0x30]
+  /// For how long a certificate whose dates are encrypted is trusted to last: the first day, and a run at its end.
+  private static let daysOfSealed: Int = 2
   private static let largestFile: Int = 256 << 10
   /// A file with more certificates is a bundle of public authorities, of which some always expire soon.
   private static let mostInFile: Int = 20
@@ -21,30 +27,51 @@ enum WorkspaceCertificates {
   /// The tags of ASN.1's two types of time, each with its length.
   private static let (shortTime, longTime): ([UInt8], [UInt8]) = ([0x17, 13], [0x18, 15])
 
-  /// When the first of the certificates expires that are still valid at a time; nil if there is none.
-  static func firstExpiry(after time: CalendarTime) -> CalendarTime? {
-    var (pending, expiries): ([String], [CalendarTime]) = (["."], [])
+  private var expiries: [CalendarTime] = []
+  /// Whether there is a store in PKCS #12, which mostly encrypts its certificates.
+  private var hasSealed: Bool = false
+
+  init() {
+    var pending: [String] = ["."]
     while let folder = pending.popLast() {
       for name in (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? [] {
         var status: stat = stat()
         let path: String = "\(folder)/\(name)"
         guard lstat(path, &status) == 0 else { continue }
-        if status.isDirectory, !ignoredFolders.contains(name) { pending.append(path) }
-        if status.isRegular, status.st_size <= largestFile {
-          expiries += self.expiries(inFileAt: path)
-        }
+        if status.isDirectory, !Self.ignoredFolders.contains(name) { pending.append(path) }
+        guard status.isRegular, status.st_size <= Self.largestFile,
+          let data = FileManager.default.contents(atPath: path)
+        else { continue }
+        add(file: [UInt8](data))
       }
     }
-    return expiries.filter { $0.seconds > time.seconds }.min { $0.seconds < $1.seconds }
   }
 
-  private static func expiries(inFileAt path: String) -> [CalendarTime] {
-    let isBinary: Bool = binaryEndings.contains(where: path.hasSuffix)
-    guard isBinary || signs.contains(where: path.lowercased().has),
-      let data = FileManager.default.contents(atPath: path)
-    else { return [] }
-    var found: [CalendarTime] = isBinary ? expiries(in: [UInt8](data)) : []
-    var rest: String = String(decoding: data, as: UTF8.self)
+  /// When the first of the certificates expires that are still valid at a time; nil if there is none.
+  func firstExpiry(after time: CalendarTime) -> CalendarTime? {
+    let assumed: [CalendarTime] = hasSealed ? [time.adding(days: Self.daysOfSealed)] : []
+    return (expiries + assumed).filter { $0.seconds > time.seconds }.min { $0.seconds < $1.seconds }
+  }
+
+  private mutating func add(file bytes: [UInt8]) {
+    let isBinary: Bool = Self.binaryStarts.contains { bytes.starts(with: $0) }
+    let found: [CalendarTime] = isBinary ? Self.expiries(in: bytes) : Self.expiries(inText: bytes)
+    if found.count <= Self.mostInFile { expiries += found }
+    guard isBinary, found.isEmpty else { return }
+    // The second byte says how many more the length has.
+    hasSealed =
+      hasSealed || bytes.dropFirst(2 + Int(bytes[1] & 0x7f)).starts(with: Self.sealedVersion)
+  }
+
+  private static func expiries(inText bytes: [UInt8]) -> [CalendarTime] {
+    // Most files have none, and the C library tells that fastest.
+    let text: [CChar] = bytes.withUnsafeBytes { Array($0.bindMemory(to: CChar.self)) } + [0]
+    let isThere: Bool = text.withUnsafeBufferPointer { (all: UnsafeBufferPointer<CChar>) -> Bool in
+      all.baseAddress.map { strstr($0, opening) != nil } ?? false
+    }
+    guard isThere else { return [] }
+    var found: [CalendarTime] = []
+    var rest: String = String(decoding: bytes, as: UTF8.self)
     while found.count <= mostInFile, let next = rest.after(opening) {
       // In source code the lines stand in quotes, and may end in an escaped line break.
       let letters: [UInt8] = (next.before(closing) ?? "").replacing("\\n", with: "").split(
@@ -55,11 +82,11 @@ enum WorkspaceCertificates {
           $0.count < $1.count
         }?.utf8.map(\.self) ?? []
       }
-      let bytes: Data? = Data(base64Encoded: Data(letters.prefix(letters.count / 4 * 4)))
-      found += bytes.map { expiries(in: [UInt8]($0)) }?.prefix(1) ?? []
+      let data: Data? = Data(base64Encoded: Data(letters.prefix(letters.count / 4 * 4)))
+      found += data.map { expiries(in: [UInt8]($0)) }?.prefix(1) ?? []
       rest = next
     }
-    return found.count <= mostInFile ? found : []
+    return found
   }
 
   /// The ends of the periods of validity in DER data, each of which is a sequence of two times.
