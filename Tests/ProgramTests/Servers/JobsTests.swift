@@ -62,7 +62,7 @@ import Testing
     let outage: String = #"{ at: "8s", for: "55s", do: "crash", node: "n1" }"#
     let patient = try run("backs-off", clients: clients, script: outage, chaos: 63)
     #expect(patient.code == 0, "\(patient.output)")
-    try expect(run("backs-off"), finds: "stalled", saying: /nor any later job/)
+    try expect(run("backs-off"), finds: "late", saying: /it was due at/)
   }
 
   @Test func `a worker that only polls misses max_wait, and a prompt one does not`() throws {

@@ -87,7 +87,9 @@ package struct HTTPTranslator {
   }
 
   /// The reply to the last request, as a driver would give it.
-  package mutating func reply(from answer: JSON) throws(Misfit) -> JSON {
+  ///
+  /// `hasLostProcess` says whether a process of any server may have been ended since the request.
+  package mutating func reply(from answer: JSON, hasLostProcess: Bool) throws(Misfit) -> JSON {
     guard let route else { return .body("\(asked.type)_ok") }
     guard let status = answer["status"]?.integer else { return answer }
     let body: String = answer["body"]?.string ?? ""
@@ -105,6 +107,7 @@ package struct HTTPTranslator {
       }
       switch selector.select(in: body) {
       case _ where mayBeCut && body.isEmpty: outcome = .unknown
+      case _ where mayBeCut && hasLostProcess && !selector.showsEnd(of: body): outcome = .unknown
       case .misfit where mayBeCut: outcome = .unknown
       case .misfit(let flaw): throw misfit(flaw)
       case .value(let found) where route.accepts(found): value = found

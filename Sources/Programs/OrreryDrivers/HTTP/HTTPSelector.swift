@@ -56,6 +56,11 @@ struct HTTPSelector: Sendable {
     }
   }
 
+  /// Whether no longer body that it can read begins with this one: JSON closes its brackets and quotes.
+  func showsEnd(of body: String) -> Bool {
+    root == "$" && body.last { !$0.isWhitespace }?.isNumber == false
+  }
+
   func select(in body: String) -> Selection {
     let found: JSON
     switch root {

@@ -94,15 +94,22 @@ private struct JobJudge {
     return max(heal + options.deadline, (start ?? job.ready) + wait) + job.work
   }
 
+  /// Whether it was done only after the run had given up on it, and had set the wall clocks ahead.
+  private func hasComeBack(_ job: Job) -> Bool {
+    guard let end = job.finished, let givenUp = records.givenUp else { return false }
+    return end > givenUp.time
+  }
+
   private func deadlineWords(_ job: Job) -> String {
     let isAfterRecovery: Bool = due(job) > heal + options.deadline + job.work
     let key: String = isAfterRecovery && options.maxWait != nil ? "max_wait" : "deadline"
     return "; it was due at \(due(job).inMilliseconds) (\(key))"
+      + (hasComeBack(job) ? ", and came back only after Orrery had set the clocks a day ahead" : "")
   }
 
   /// Whether it was done in time after the last of the older jobs, for which it may have had to wait.
   private func isBehindBacklog(_ job: Job) -> Bool {
-    guard let end = job.finished else { return false }
+    guard let end = job.finished, !hasComeBack(job) else { return false }
     return records.jobs.contains { other in
       guard other.number != job.number, other.ready <= job.ready, let time = other.finished else {
         return false

@@ -64,7 +64,8 @@ enum ClientKind: Sendable {
     let patience: Nanoseconds = options.patience
     let postponement: Nanoseconds =
       workload.workload.hasFinalPhase ? options.end - options.heal + patience : .zero
-    let jobs: Nanoseconds = workload.timeForJobs(patience: patience) + workload.probingTime
+    let jobs: Nanoseconds =
+      workload.timeForJobs(patience: patience) + workload.timeForRedelivery + workload.probingTime
     let hang: Nanoseconds = HangWatch.backoff + patience + TestDeadline.tracebackTime
     let rest: Nanoseconds = options.end - options.heal
     let reads: Nanoseconds = workload.workload.readsEveryServer ? rest + patience * 2 : .zero

@@ -43,6 +43,8 @@ final class Cluster {
   private var head: TapeHead?
   /// The time that `allowForKeepAlive` has added to the deadlines.
   private var keepAliveTime: Nanoseconds = .zero
+  /// How far all wall clocks have been set ahead after the run was judged, to see whether unfinished jobs come back.
+  var wallLead: Nanoseconds = .zero
   /// Nil unless the drivers send their operations in bursts.
   var pacer: Pacer?
   /// The nodes that need a step at once, because of what another has done.
@@ -232,6 +234,12 @@ final class Cluster {
     guard verdicts.failure == nil else { return }
     doubtUnjudgedChecks()
     for node in nodes { node.leaks.sample(at: latest, in: self) }
+    ending = .clientsDone
+    effects.endRun()
+  }
+
+  /// Ends the run after a violation that is no finding, since Orrery's own step of the clocks may have caused it.
+  func endAfterWallLead(with effects: inout Effects<Frame>) {
     ending = .clientsDone
     effects.endRun()
   }

@@ -61,6 +61,16 @@ final class ProcessFaults {
     case anyKill
   }
 
+  /// What changes whenever a fault ends a process of the node, or its program ends by itself.
+  struct Standing: Equatable {
+    let lives: UInt64
+    let hasProgram: Bool
+    let blows: Int
+    let endOfStop: Int64
+    /// Whether a program has been told to stop, and may end its processes at any time.
+    let isEnding: Bool
+  }
+
   /// A node whose step comes later than this was paused.
   private static let longestDelay: Int64 = 100_000_000
   private static let lateStart: String = "starts again, now that its program is gone"
@@ -74,6 +84,8 @@ final class ProcessFaults {
   private var lastKill: Cause?
   private var lastCommand: Cause?
   private var lostProcess: (words: String, life: UInt64)?
+  /// How many kills there have been, and steps of commands, which may kill too.
+  private var blows: Int = 0
   /// When the node was to run next, while there is a cause.
   private var expectedStep: Int64?
 
@@ -86,6 +98,12 @@ final class ProcessFaults {
   var endOfStop: Int64 { max(shutdown?.span?.deadline ?? lastShutdown, node.rollout.end) }
   /// The last kill since the program started, as a noun; it is known after the program's end too.
   var killInLastLife: String? { lostProcess?.life == node.lives ? lostProcess?.words : nil }
+
+  var standing: Standing {
+    Standing(
+      lives: node.lives, hasProgram: node.hasProgram, blows: blows, endOfStop: endOfStop,
+      isEnding: isStopping || node.rollout.end != node.rollout.lastEnd)
+  }
 
   private var isAtRest: Bool {
     shutdown == nil && orders.isEmpty && node.commands.all.isEmpty && lastKill == nil
@@ -139,6 +157,7 @@ final class ProcessFaults {
     guard let running = node.commands.all.last(where: { $0.isRunning && $0.action == nil }) else {
       return
     }
+    blows += 1
     lastCommand = Cause("the command \(running.name)", at: now)
   }
 
@@ -191,6 +210,7 @@ final class ProcessFaults {
       else { continue }
       node.client?.faultWillStrike()
       node.host.kill(victim)
+      blows += 1
       let name: String =
         "\(victim.isMain ? "main " : "")process \(victim.identifier) "
         + "(\(victim.commandLine.clipped(to: 60)))"

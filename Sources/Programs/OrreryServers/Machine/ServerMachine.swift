@@ -76,7 +76,10 @@ struct ServerMachine: StateMachine {
     throws(InvariantViolation)
   {
     session.boot()
-    if let failure = verdicts.failure { throw failure }
+    if let failure = verdicts.failure {
+      guard cluster.wallLead == .zero else { return cluster.endAfterWallLead(with: &effects) }
+      throw failure
+    }
     guard cluster.ending != .frozen else { return effects.endRun() }
     if timer == .wakeUp { wake = nil }
     if timer == .alert, !hasBegun {
@@ -100,7 +103,7 @@ struct ServerMachine: StateMachine {
       node.reassessment.isSyncing = !syncs.isEmpty
       let wasReady: Bool = node.state == .ready
       let activity: NodeRunner.Activity = session.runner.run(
-        node, at: now, wallClock: cluster.programTime(effects.wallClock))
+        node, at: now, wallClock: cluster.programTime(effects.wallClock) + cluster.wallLead.count)
       session.takeNetworkStrikes(of: node)
       session.captureDiskErrors(of: node)
       cluster.calm.follow(node, at: effects.now)

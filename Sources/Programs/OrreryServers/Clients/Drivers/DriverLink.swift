@@ -24,6 +24,9 @@ struct DriverLink {
   private var messageID: Int64 = 0
   /// Nil unless the driver is Orrery's HTTP client.
   private var translator: HTTPTranslator?
+  private weak var cluster: Cluster?
+  /// How the servers' processes stood at the last request of that client.
+  private var standings: [ProcessFaults.Standing] = []
 
   init(to host: TapedHost, command: Int?) {
     self.command = command
@@ -41,6 +44,7 @@ struct DriverLink {
       ("server", name(server)),
       ("workload", .text(workload.workload.rawValue)),
     ]
+    self.cluster = cluster
     translator = workload.http.map {
       HTTPTranslator(
         $0, of: host.name, server: server.host.name)
@@ -51,7 +55,7 @@ struct DriverLink {
   }
 
   mutating func send(_ body: JSON, numbered number: Int64) {
-    messageID = number
+    (messageID, standings) = (number, currentStandings)
     let body: JSON = translator?.message(for: body, numbered: messageID) ?? body
     let packet: Packet = Packet(
       from: "c1", to: host.name, body: body.adding("msg_id", value: .integer(messageID)))
@@ -67,9 +71,17 @@ struct DriverLink {
     return .stray("wrote \(line.clipped(to: 200)), in which in_reply_to should be \(messageID)")
   }
 
+  /// Those of all servers, since the one that was asked may pass on the response of another.
+  private var currentStandings: [ProcessFaults.Standing] {
+    guard translator != nil, let cluster else { return [] }
+    return cluster.servers.map { $0.faults.standing }
+  }
+
   private mutating func translated(_ body: JSON) -> Reading {
+    let hasLostProcess: Bool =
+      standings != currentStandings || standings.contains(where: \.isEnding)
     do throws(HTTPTranslator.Misfit) {
-      return .reply(try translator?.reply(from: body) ?? body)
+      return .reply(try translator?.reply(from: body, hasLostProcess: hasLostProcess) ?? body)
     } catch {
       return .misfit(error)
     }

@@ -112,6 +112,10 @@ final class DriverPool: ClientGroup {
     effects.setTimer(NodeTimer.end, after: NodeTimer.pollInterval)
     guard cluster.heal.hasHappened else { return }
     let now: LocalTime = effects.now
+    if let jobs, cluster.wallLead > .zero {
+      if worker === workers.first, jobs.isRedeliveryOver(at: now) { cluster.end(with: &effects) }
+      return
+    }
     delay = max(delay, endOfWork - options.end)
     cluster.allowForKeepAlive(at: now)
     let areServersDue: Bool = now - options.end >= options.patience + cluster.overrun
@@ -186,6 +190,7 @@ final class DriverPool: ClientGroup {
     if cluster.verdicts.failure == nil {
       ServiceJudge(pool: self, caller: worker, now: effects.now).judge()
     }
+    if cluster.verdicts.failure == nil, jobs?.awaitRedelivery(with: &effects) == true { return }
     cluster.end(with: &effects)
   }
 

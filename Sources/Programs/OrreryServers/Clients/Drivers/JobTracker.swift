@@ -8,7 +8,15 @@ import Supervisor
 /// The workload `jobs`: it records the workers' reports, and waits for the last jobs.
 ///
 /// It only decides when the run ends; a checker judges the history.
+///
+/// A queue may hand an unfinished job out again after hours, and simulating those would take too long. So before such a
+/// job counts as lost, all wall clocks are set ahead, and the workers get some more time.
 final class JobTracker {
+  /// More than the usual visibility timeouts, of which SQS allows 12 hours.
+  private static let wallLead: Nanoseconds = .seconds(24 * 3_600)
+  /// How long a queue may take to notice the new time; Celery looks for overdue jobs every 100 s.
+  fileprivate static let sweepTime: Nanoseconds = .seconds(120)
+
   private let workload: WorkloadOptions
   private let cluster: Cluster
   /// From when each unfinished job may run, by the clock of its client.
@@ -17,6 +25,8 @@ final class JobTracker {
   private var finished: SortedMap<Int64, Bool> = SortedMap()
   /// How many were done at the last look, and since when.
   private var lastChange: (count: Int, time: LocalTime)?
+  /// When the wait ended with unfinished jobs for which the workers have no excuse.
+  private var givenUp: LocalTime?
 
   init(of workload: WorkloadOptions, in cluster: Cluster) {
     self.workload = workload
@@ -86,7 +96,24 @@ final class JobTracker {
     let backlog: String = "the workers were still busy, so lower clients.rate or clients.work"
     let excuse: String? = cluster.excuseForSilence ?? (isIdle ? nil : backlog)
     record(.giveUp, of: node, input: excuse.map(Value.text) ?? .none, with: &effects)
+    if excuse == nil, !finished.isEmpty { givenUp = effects.now }
     return true
+  }
+
+  /// Sets the wall clocks ahead if jobs would count as lost; true if the run must go on for that.
+  func awaitRedelivery(with effects: inout Effects<Frame>) -> Bool {
+    guard givenUp != nil else { return false }
+    effects.note(
+      "all wall clocks are set a day ahead, to see whether the unfinished jobs come back")
+    cluster.wallLead = Self.wallLead
+    return true
+  }
+
+  /// Polled after `awaitRedelivery`; jobs that come back one by one prolong the wait, up to a limit.
+  func isRedeliveryOver(at now: LocalTime) -> Bool {
+    guard let givenUp, !unfinished.isEmpty else { return true }
+    return min(idleTime(at: now), now - givenUp) >= Self.sweepTime + workload.work
+      || now - givenUp >= workload.timeForRedelivery
   }
 }
 
@@ -94,6 +121,11 @@ extension WorkloadOptions {
   /// How long an unfinished job is waited for while no other is done; past the deadline, to tell late from lost.
   fileprivate func longestIdleTime(patience: Nanoseconds) -> Nanoseconds {
     max(deadline, maxWait ?? .zero) + work + patience
+  }
+
+  /// The longest wait for jobs after the wall clocks were set ahead.
+  var timeForRedelivery: Nanoseconds {
+    workload == .jobs ? (JobTracker.sweepTime + work) * 3 : .zero
   }
 
   /// How long after the last submission the run may wait for jobs, with room for a backlog.
