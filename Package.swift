@@ -248,7 +248,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     [
       "OrrerySuites", "OrreryRunners", "OrreryPlatform",
       "OrreryDrivers", "OrreryCapture", "Supervisor", "OrreryImages", "OrreryTCP", "OrreryLinux",
-      "SystemKit", "Exploration", "Scenarios", "Text",
+      "SystemKit", "Exploration", "Scenarios", "Terminal", "Text",
       "PropertyCheckers", "Checking", "Simulation", "ProtocolKit", "Histories", "Determinism",
     ]
   ),

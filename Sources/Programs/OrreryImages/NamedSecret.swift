@@ -52,7 +52,7 @@ package struct NamedSecret: Hashable, Sendable {
   }
 
   /// Returns the secrets in a file of settings, such as INI, YAML, JSON or XML.
-  static func all(inSettings text: String) -> [NamedSecret] {
+  package static func all(inSettings text: String) -> [NamedSecret] {
     markedLines(of: text).flatMap { (line: String) -> [NamedSecret] in
       assignments(in: line[...], upTo: .line)
         + (line.utf8.contains(UInt8(ascii: "@")) ? passwords(in: line, named: "URL") : [])

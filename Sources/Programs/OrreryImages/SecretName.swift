@@ -2,7 +2,7 @@
 ///
 /// A variable of the shell is judged by any part of its name (`SecretValues`). That would be too eager for commands and
 /// settings, where `--keyword` and `author` are common, and where a false secret hides what the user needs to read.
-enum SecretName {
+package enum SecretName {
   /// The value is a secret whatever it looks like, as under `DB_PASSWORD` or `--api-key`.
   case certain
   /// The value is a secret if it looks like one, as under `STRIPE_KEY` or `--auth`.
@@ -65,7 +65,7 @@ enum SecretName {
   }
 
   /// The words of a name in capitals, whether they are written as in `db_password`, `db.password` or `dbPassword`.
-  static func words(of name: some StringProtocol) -> [String] {
+  package static func words(of name: some StringProtocol) -> [String] {
     let small: ClosedRange<UInt8> = UInt8(ascii: "a")...UInt8(ascii: "z")
     let capital: ClosedRange<UInt8> = UInt8(ascii: "A")...UInt8(ascii: "Z")
     var (spaced, previous): ([UInt8], UInt8) = ([], 0)

@@ -23,6 +23,6 @@ struct TestServices {
     if let text = services.lackOfServices {
       throw CommandFailure(text, verdict: CommandVerdict(lacking: .serviceLeftOut, text))
     }
-    scenario = services.scenarioWithoutSecrets
+    scenario = try services.scenarioWithoutSecrets()
   }
 }

@@ -1,6 +1,7 @@
 import OrreryImages
 import OrreryLinux
 import OrreryPlatform
+import OrreryServers
 import Terminal
 import Text
 
@@ -33,8 +34,10 @@ extension ServicesImport {
     options = options.setting(
       "variables", to: .list(service.project.variableFiles.map(JSON5Value.text)))
     let folder: String = service.project.relative(unbuilt.folder)
-    let command: String = unbuilt.written.flatMap { $0.split(whereSeparator: \.isWhitespace) }
-      .joined(separator: " ").replacing("$$", with: "$")
+    let command: String = unbuilt.written.map { secrets?.concealing($0) ?? $0 }.flatMap {
+      $0.split(whereSeparator: \.isWhitespace)
+    }
+    .joined(separator: " ").replacing("$$", with: "$")
     caller.note(
       "no image of \(service.name) is built; "
         + "running its command from \(folder == "." ? "the working folder" : folder), "

@@ -1,5 +1,6 @@
 import OrreryBase
 import OrreryPlatform
+import OrreryServers
 import Terminal
 import Text
 

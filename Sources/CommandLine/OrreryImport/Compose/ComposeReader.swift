@@ -1,6 +1,7 @@
 import OrreryBase
 import OrreryImages
 import OrreryLinux
+import OrreryServers
 import Terminal
 import Text
 

@@ -1,5 +1,6 @@
 import OrreryBase
 import OrreryPlatform
+import OrreryServers
 package import Text
 
 /// How a product's own configuration files include others.

@@ -120,7 +120,7 @@ extension InstalledServer {
 
   private func mysql(with settings: ServerSettings) -> (setup: [String], command: [String]) {
     let quoted = { (text: String) -> String in
-      "'\(text.replacing("\\", with: "\\\\").replacing("'", with: "''"))'"
+      "'\(FileSecrets.Spelling.inSQL.of(text))'"
     }
     let (name, user): (String, String) = (
       "`\(settings.database.replacing("`", with: "``"))`", quoted(settings.user)

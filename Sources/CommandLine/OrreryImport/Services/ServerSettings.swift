@@ -185,13 +185,5 @@ struct ServerSettings {
     return all.filter { !["_URL", "_URI", "PASSWORD", "_PWD"].contains(where: $0.name.hasSuffix) }
   }
 
-  /// Percent-encodes a text for use in a URL.
-  private static func escaped(_ text: String) -> String {
-    text.utf8.map { (byte: UInt8) -> String in
-      let sign: Character = Character(Unicode.Scalar(byte))
-      let isPlain: Bool = sign.isASCII && (sign.isLetter || sign.isNumber || "-._~".contains(sign))
-      return isPlain
-        ? String(sign) : (byte < 16 ? "%0" : "%") + String(byte, radix: 16).uppercased()
-    }.joined()
-  }
+  private static func escaped(_ text: String) -> String { FileSecrets.Spelling.inURL.of(text) }
 }

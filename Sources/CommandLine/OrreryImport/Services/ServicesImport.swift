@@ -46,6 +46,8 @@ package struct ServicesImport {
   var startableServices: [String] = []
   /// The Compose file or workflow that the servers come from.
   private(set) var sourceFile: String?
+  /// The secrets of that file, and of those that it names.
+  private(set) var secrets: FileSecrets?
   private var roles: JSON5Value = .object(of: [])
   private var programs: JSON5Value = .object(of: [])
   private var environment: JSON5Value = .object(of: [])
@@ -78,7 +80,7 @@ package struct ServicesImport {
       try add(scenario: load(path), written: json)
       return
     }
-    sourceFile = path
+    (sourceFile, secrets) = (path, FileSecrets(at: path))
     let root: YAMLNode? = try CommandFailure.rendering { () throws(ScenarioError) in
       try YAMLParser.documents(in: source).first
     }

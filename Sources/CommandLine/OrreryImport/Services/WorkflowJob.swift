@@ -1,4 +1,5 @@
 import OrreryPlatform
+import OrreryServers
 import Terminal
 import Text
 
@@ -11,7 +12,7 @@ struct WorkflowJob {
 
   /// The dummy text that replaces a `${{ secrets.NAME }}` of a workflow's service container, both there and in the
   /// tests' environment, so that the two agree.
-  private static let placeholder: String = "placeholder"
+  static let placeholder: String = "placeholder"
 
   private let caller: ImportCaller
   private let root: YAMLNode

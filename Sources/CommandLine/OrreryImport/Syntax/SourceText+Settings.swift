@@ -1,4 +1,5 @@
 import OrreryPlatform
+import OrreryServers
 package import Text
 
 extension SourceText {

@@ -68,10 +68,15 @@ extension ServerOptions {
 
   /// Returns what those in `/run/secrets` hold.
   private mutating func expandInlineFiles(ofRole role: Int) -> [String] {
-    guard let variables = programs[role].variables else { return [] }
+    let variables: ComposeVariables? = programs[role].variables
+    guard variables != nil || secretSource != nil, cluster.roles.indices.contains(role) else {
+      return []
+    }
     var placements: [NodeLayout.Placement] = programs[role].layout.placements
     for place in placements.indices {
-      placements[place].content = placements[place].content.map { variables.expanding($0[...]) }
+      placements[place].content = placements[place].content.map {
+        variables?.expanding($0[...]) ?? $0
+      }
     }
     for node in cluster.roles[role].nodes { plan.layouts[node.denseIndex].placements = placements }
     return placements.filter { $0.path.hasPrefix(NodePaths.secrets + "/") }.compactMap(\.content)
@@ -114,7 +119,7 @@ extension ServerProgram {
   }
 
   /// The texts that may refer to variables.
-  fileprivate var texts: [String] {
+  var texts: [String] {
     commands.joined() + environment.map(\.text) + layout.placements.compactMap(\.content)
   }
 

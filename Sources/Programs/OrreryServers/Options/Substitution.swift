@@ -1,5 +1,4 @@
-import OrreryCapture
-package import OrreryImages
+import OrreryImages
 import OrreryLinux
 import Supervisor
 import Text
@@ -60,9 +59,13 @@ extension ServerOptions {
       program.environment = try program.environment.map { (pair) throws(ScenarioError) in
         ServerProgram.Pair(name: pair.name, text: try reveal(pair.text))
       }
+      for place in program.layout.placements.indices {
+        let content: String? = try program.layout.placements[place].content.map(reveal)
+        program.layout.placements[place].content = content
+      }
       programs[index] = program
     }
-    let texts: [String] = programs.flatMap { $0.commands.joined() + $0.environment.map(\.text) }
+    let texts: [String] = programs.flatMap(\.texts)
     return secrets.values.filter { value in texts.contains { $0.utf8.contains(value.utf8) } }
   }
 
@@ -87,9 +90,4 @@ extension ServerOptions {
     }
     programs[programs.count - 1].substitution = Substitution(variables: variables)
   }
-}
-
-extension FileSecrets {
-  /// Leaves out short words such as `postgres`, which are throwaway passwords there and occur all over a scenario.
-  package init?(at path: String) { self.init(at: path) { !Secrets.isWord($0) } }
 }

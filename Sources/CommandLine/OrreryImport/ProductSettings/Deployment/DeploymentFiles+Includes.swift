@@ -1,4 +1,5 @@
 import OrreryBase
+import OrreryServers
 import Text
 
 /// Follows `spring.config.import`, and Compose's `include` and `extends`.

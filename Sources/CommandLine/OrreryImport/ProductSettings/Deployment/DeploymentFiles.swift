@@ -1,4 +1,5 @@
 import OrreryBase
+import OrreryServers
 package import Text
 
 /// The user's Compose files, Kubernetes manifests, Spring files and `.env` files, searched for settings of software

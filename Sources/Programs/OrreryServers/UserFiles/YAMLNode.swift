@@ -1,24 +1,23 @@
-import Text
+package import Text
 
 /// A value of a YAML document, with its aliases and merge keys resolved.
-struct YAMLNode: Sendable {
-  enum Kind: Sendable {
+package struct YAMLNode: Sendable {
+  package enum Kind: Sendable {
     case null
     case scalar
     case list([YAMLNode])
     case mapping([(key: String, value: YAMLNode)])
   }
 
-  let kind: Kind
-  /// The node's text and its position in the file, held as a setting without a name; the text of a list or mapping is
-  /// its first line.
-  let value: ProductValue
+  package let kind: Kind
+  /// The node's text and its position in the file; the text of a list or mapping is its first line.
+  package let written: WrittenText
   /// How many nodes this subtree has and how deep it is, with YAML aliases expanded; the parser limits both, since
   /// aliases can make a small file huge.
   let extent: (count: Int, depth: Int)
 
-  init(_ kind: Kind, at value: ProductValue) {
-    (self.kind, self.value) = (kind, value)
+  package init(_ kind: Kind, at written: WrittenText) {
+    (self.kind, self.written) = (kind, written)
     let children: [YAMLNode] =
       switch kind {
       case .null, .scalar: []
@@ -30,13 +29,13 @@ struct YAMLNode: Sendable {
     }
   }
 
-  var text: String? { if case .scalar = kind { value.text } else { nil } }
-  var members: [(key: String, value: YAMLNode)] {
+  package var text: String? { if case .scalar = kind { written.text } else { nil } }
+  package var members: [(key: String, value: YAMLNode)] {
     if case .mapping(let members) = kind { members } else { [] }
   }
 
   /// The items of a list; null has none, and any other node is its own only item.
-  var items: [YAMLNode] {
+  package var items: [YAMLNode] {
     switch kind {
     case .null: []
     case .list(let items): items
@@ -44,35 +43,21 @@ struct YAMLNode: Sendable {
     }
   }
 
-  subscript(key: String) -> YAMLNode? { members.last { $0.key == key }?.value }
-
-  /// Flattens the node into settings: nested keys are joined by dots, and the scalars of a list by commas.
-  func values(named name: String = "") -> [ProductValue] {
-    switch kind {
-    case .null: return []
-    case .scalar: return [value.renamed(name)]
-    case .list(let items):
-      let texts: [String] = items.compactMap(\.text)
-      let text: String = texts.count == items.count ? texts.joined(separator: ",") : value.text
-      return name.isEmpty ? [] : [value.renamed(name, meaning: text)]
-    case .mapping(let members):
-      return members.flatMap { $0.value.values(named: name.isEmpty ? $0.key : "\(name).\($0.key)") }
-    }
-  }
+  package subscript(key: String) -> YAMLNode? { members.last { $0.key == key }?.value }
 }
 
 extension YAMLNode {
   /// All scalar nodes within this node, at any depth.
-  var scalars: [YAMLNode] {
+  package var scalars: [YAMLNode] {
     if case .list(let items) = kind { return items.flatMap(\.scalars) }
     return text == nil ? members.flatMap(\.value.scalars) : [self]
   }
 
   /// Converts the node to JSON, in which every scalar is the string that `change` makes of its text.
-  func json(_ change: (String) -> String) -> JSON5Value {
+  package func json(_ change: (String) -> String) -> JSON5Value {
     switch kind {
     case .null: JSON5Value(made: .null)
-    case .scalar: .text(change(value.text))
+    case .scalar: .text(change(written.text))
     case .list(let items): .list(items.map { $0.json(change) })
     case .mapping(let members):
       members.reduce(JSON5Value.object(of: [])) { $0.setting($1.key, to: $1.value.json(change)) }

@@ -1,10 +1,10 @@
-import Text
+package import Text
 
 /// Reads YAML's block and flow styles, documents, anchors and merge keys.
 ///
 /// It accepts more than YAML does, since Flink's old `flink-conf.yaml` and templates only resemble it. In a mapping, a
 /// line without a key counts as a name and a value, so that it can be reported to the user and is not silently dropped.
-struct YAMLParser {
+package struct YAMLParser {
   private typealias Member = (key: String, value: YAMLNode)
 
   /// The most nodes in a value with its aliases expanded, which stops a small file from taking all memory.
@@ -22,7 +22,7 @@ struct YAMLParser {
   /// then.
   private var blank: Character?
 
-  static func documents(in file: SourceText) throws(ScenarioError) -> [YAMLNode] {
+  package static func documents(in file: SourceText) throws(ScenarioError) -> [YAMLNode] {
     let lines: [SettingsLine] = SettingsLine.all(in: file)
     var parser: YAMLParser = YAMLParser(lines: lines, rest: lines[0].content)
     var documents: [YAMLNode] = []
@@ -43,7 +43,7 @@ struct YAMLParser {
   var line: SettingsLine { lines[min(row, lines.count - 1)] }
   /// The unparsed rest of the current line, without its comment, together with its position in the file for error
   /// messages.
-  var here: ProductValue { line.value(rest, named: "", meaning: String(rest.beforeComment())) }
+  var here: WrittenText { line.written(rest, meaning: String(rest.beforeComment())) }
   var column: Int { line.text.distance(from: line.text.startIndex, to: rest.startIndex) }
   var isTemplate: Bool { rest.hasPrefix("{{") || rest.hasPrefix("{%") }
   private var isItem: Bool { begins(with: "-") }
@@ -87,7 +87,7 @@ struct YAMLParser {
   private mutating func node(below parent: Int, isAfterKey: Bool = false) throws(ScenarioError)
     -> YAMLNode
   {
-    let (start, firstRow): (ProductValue, Int) = (here, row)
+    let (start, firstRow): (WrittenText, Int) = (here, row)
     var (anchor, tag): (Substring?, Substring?) = (nil, nil)
     var isThere: Bool = true
     while isThere, rest.isEmpty || "&!#".contains(rest.first ?? " ") {
@@ -125,7 +125,7 @@ struct YAMLParser {
   }
 
   private mutating func list() throws(ScenarioError) -> YAMLNode {
-    let (start, indent): (ProductValue, Int) = (here, column)
+    let (start, indent): (WrittenText, Int) = (here, column)
     var items: [YAMLNode] = []
     while !isAtEnd, isItem || isTemplate, column == indent {
       rest = isItem ? rest.dropFirst().withoutBlanks : rest
@@ -136,7 +136,7 @@ struct YAMLParser {
   }
 
   private mutating func mapping(below parent: Int) throws(ScenarioError) -> YAMLNode {
-    let start: ProductValue = here
+    let start: WrittenText = here
     var members: [Member] = []
     while !isAtEnd, column > parent {
       if let key {
@@ -146,7 +146,7 @@ struct YAMLParser {
         members.append((key.name, try node(below: indent, isAfterKey: true)))
       } else {
         let (name, text) = rest.beforeComment().pair(separators: ":=")
-        let value: ProductValue = line.value(text, named: "", meaning: String(text.scalar ?? text))
+        let value: WrittenText = line.written(text, meaning: String(text.scalar ?? text))
         if !isTemplate { members.append((String(name), YAMLNode(.scalar, at: value))) }
         nextLine()
       }
@@ -157,7 +157,7 @@ struct YAMLParser {
 
   /// Builds a mapping and resolves its merge keys (`<<`): own keys win over merged ones, and earlier aliases over later
   /// ones.
-  private func merging(_ members: [Member], at start: ProductValue) throws(ScenarioError)
+  private func merging(_ members: [Member], at start: WrittenText) throws(ScenarioError)
     -> YAMLNode
   {
     let own: [Member] = members.filter { $0.key != "<<" }
@@ -182,10 +182,10 @@ struct YAMLParser {
 
   private func checked(_ node: YAMLNode) throws(ScenarioError) -> YAMLNode {
     if node.extent.count <= Self.mostNodes, node.extent.depth <= Self.mostDepth { return node }
-    throw failure("this has too many values, with those of its aliases", at: node.value)
+    throw failure("this has too many values, with those of its aliases", at: node.written)
   }
 
-  func failure(_ message: String, at place: ProductValue) -> ScenarioError {
+  func failure(_ message: String, at place: WrittenText) -> ScenarioError {
     ScenarioError(in: line.file, at: place.span, message)
   }
 }
@@ -224,7 +224,7 @@ extension YAMLParser {
   }
 
   private mutating func flowCollection(until end: Character) throws(ScenarioError) -> YAMLNode {
-    let start: ProductValue = here
+    let start: WrittenText = here
     var (items, members): ([YAMLNode], [Member]) = ([], [])
     rest = rest.dropFirst()
     while true {
@@ -241,12 +241,12 @@ extension YAMLParser {
       skipBlanks()
       guard rest.first == ":" else {
         items.append(item)
-        members.append((item.value.text, YAMLNode(.null, at: item.value)))
+        members.append((item.written.text, YAMLNode(.null, at: item.written)))
         continue
       }
       rest = rest.dropFirst()
-      let member: Member = (item.value.text, try flowNode())
-      items.append(YAMLNode(.mapping([member]), at: item.value))
+      let member: Member = (item.written.text, try flowNode())
+      items.append(YAMLNode(.mapping([member]), at: item.written))
       members.append(member)
     }
     return end == "]"

@@ -3,7 +3,7 @@ import Text
 extension YAMLParser {
   /// Parses an unquoted scalar, which continues on the lines that are indented more than `parent` and have no key.
   mutating func plainScalar(below parent: Int) -> YAMLNode {
-    let (first, start): (Int, ProductValue) = (row, trimmedHere)
+    let (first, start): (Int, WrittenText) = (row, trimmedHere)
     var (text, last): (String, Int) = (start.text, row)
     nextLine()
     skipBlanks()
@@ -18,7 +18,7 @@ extension YAMLParser {
 
   /// Parses a block scalar after `|` or `>`; the latter joins equally indented lines with spaces.
   mutating func blockScalar(below parent: Int) -> YAMLNode {
-    let (first, start, isFolded): (Int, ProductValue, Bool) = (row, here, rest.first == ">")
+    let (first, start, isFolded): (Int, WrittenText, Bool) = (row, here, rest.first == ">")
     var (text, indent, wasPlain): (String, Int?, Bool) = ("", nil, false)
     nextLine()
     while !isAtEnd, rest.isEmpty || line.indent >= indent ?? parent + 1 {
@@ -33,7 +33,7 @@ extension YAMLParser {
 
   mutating func quotedScalar() throws(ScenarioError) -> YAMLNode {
     let (first, quote): (Int, Character?) = (row, rest.first)
-    let start: ProductValue = line.value(rest.scalar ?? rest, named: "", meaning: "")
+    let start: WrittenText = line.written(rest.scalar ?? rest, meaning: "")
     var text: String = ""
     rest = rest.dropFirst()
     while row < lines.count {
@@ -73,7 +73,7 @@ extension YAMLParser {
       let blank: Character? = line.text[rest.endIndex...].first
       return blank.map { String($0) } ?? emptyLinesAhead()
     }
-    let place: ProductValue = line.value(rest.prefix(1), named: "", meaning: "")
+    let place: WrittenText = line.written(rest.prefix(1), meaning: "")
     if let scalar = YAMLEscape.take(from: &rest) { return String(scalar) }
     throw failure(
       "YAML has no such escape; for a backslash, write two, or use single quotes", at: place)
@@ -92,18 +92,18 @@ extension YAMLParser {
     rest = rest[tail.startIndex...]
     let last: Int = min(row, lines.count - 1)
     return scalar(
-      String(text), at: line.value(text, named: "", meaning: ""), rows: last...last, mayBeNull: true
+      String(text), at: line.written(text, meaning: ""), rows: last...last, mayBeNull: true
     )
   }
 
-  private var trimmedHere: ProductValue {
-    line.value(rest.beforeComment(), named: "", meaning: String(rest.beforeComment()))
+  private var trimmedHere: WrittenText {
+    line.written(rest.beforeComment(), meaning: String(rest.beforeComment()))
   }
 
   private func scalar(
-    _ text: String, at start: ProductValue, rows: ClosedRange<Int>, mayBeNull: Bool = false
+    _ text: String, at start: WrittenText, rows: ClosedRange<Int>, mayBeNull: Bool = false
   ) -> YAMLNode {
-    var value: ProductValue = ProductValue(name: "", text: text, span: start.span)
+    var value: WrittenText = WrittenText(text: text, span: start.span)
     value.lines = Array(lines[rows])
     let isNull: Bool = mayBeNull && ["", "~", "null", "Null", "NULL"].contains(text)
     return YAMLNode(isNull ? .null : .scalar, at: value)

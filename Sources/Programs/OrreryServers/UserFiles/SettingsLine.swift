@@ -1,35 +1,42 @@
-import Text
+package import Text
 
 /// One line of a configuration file, with its number and file for error messages.
-struct SettingsLine: Sendable {
-  let text: Substring
-  let number: Int
-  let file: SourceText
+package struct SettingsLine: Sendable {
+  package let text: Substring
+  package let number: Int
+  package let file: SourceText
 
-  static func all(in file: SourceText) -> [SettingsLine] {
+  package static func all(in file: SourceText) -> [SettingsLine] {
     file.text.split(omittingEmptySubsequences: false) { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }
       .enumerated().map { SettingsLine(text: $1, number: $0 + 1, file: file) }
   }
 
-  var content: Substring { text.withoutBlanks }
-  var indent: Int { text.prefix(while: \.isWhitespace).count }
+  package var content: Substring { text.withoutBlanks }
+  package var indent: Int { text.prefix(while: \.isWhitespace).count }
 
   /// Returns the position of a substring of this line's text.
-  func span(of part: Substring) -> SourceSpan {
+  package func span(of part: Substring) -> SourceSpan {
     let column: Int = text.distance(from: text.startIndex, to: part.startIndex) + 1
     return SourceSpan(start: SourcePosition(line: number, column: column), width: part.count)
       .located(in: file)
   }
 
-  /// Makes a setting with the given name and the text `meaning`; error messages about it will underline `part`, a
-  /// substring of this line.
-  func value(_ part: Substring, named name: String, meaning: String) -> ProductValue {
-    ProductValue(name: name, text: meaning, span: span(of: part))
+  /// Returns the text `meaning` at the position of `part`, a substring of this line.
+  func written(_ part: Substring, meaning: String) -> WrittenText {
+    WrittenText(text: meaning, span: span(of: part))
   }
 }
 
+/// A text that has been parsed from a file, without its quotes and escapes, and with its position for error messages.
+package struct WrittenText: Sendable {
+  package let text: String
+  package let span: SourceSpan
+  /// The lines of the file that it spans; empty unless it is a scalar.
+  package var lines: [SettingsLine] = []
+}
+
 extension Substring {
-  var withoutBlanks: Substring {
+  package var withoutBlanks: Substring {
     var rest: Substring = drop(while: \.isWhitespace)
     while rest.last?.isWhitespace == true { rest = rest.dropLast() }
     return rest
@@ -37,7 +44,7 @@ extension Substring {
 
   /// Splits a line such as `name = value` into its first word and the rest, without the separator or the blanks between
   /// them.
-  func pair(separators: String) -> (name: Substring, rest: Substring) {
+  package func pair(separators: String) -> (name: Substring, rest: Substring) {
     let content: Substring = withoutBlanks
     let name: Substring = content.prefix { !$0.isWhitespace && !separators.contains($0) }
     let rest: Substring = content[name.endIndex...].withoutBlanks
@@ -47,7 +54,7 @@ extension Substring {
 
   /// This text read as the value in a configuration file's line: what is between its quotes if it is quoted, or else
   /// what precedes a `#` comment; nil if a quote stays open.
-  var scalar: Substring? {
+  package var scalar: Substring? {
     guard let quote = first, quote == "'" || quote == "\"" else {
       return prefix { $0 != "#" }.withoutBlanks
     }
@@ -61,7 +68,7 @@ extension Substring {
   }
 
   /// Returns the text before a comment, which begins at one of `marks` at the start or after a blank.
-  func beforeComment(marks: String = "#") -> Substring {
+  package func beforeComment(marks: String = "#") -> Substring {
     var isAfterBlank: Bool = true
     return prefix { next in
       defer { isAfterBlank = next.isWhitespace }

@@ -1,5 +1,5 @@
 /// Decodes the escapes of YAML's double-quoted scalars.
-enum YAMLEscape {
+package enum YAMLEscape {
   /// The escapes of one character; `\'` is not in the standard, but Compose and Kubernetes accept it.
   private static let characters: [Character: Unicode.Scalar] = [
     "0": "\0", "a": "\u{07}", "b": "\u{08}", "t": "\t", "\t": "\t", "n": "\n", "v": "\u{0B}",
@@ -10,7 +10,7 @@ enum YAMLEscape {
   private static let digitCounts: [Character: Int] = ["x": 2, "u": 4, "U": 8]
 
   /// Removes an escape from the text after its backslash, and returns its meaning; nil if it is malformed.
-  static func take(from rest: inout Substring) -> Unicode.Scalar? {
+  package static func take(from rest: inout Substring) -> Unicode.Scalar? {
     if let plain = rest.first.flatMap({ characters[$0] }) {
       rest.removeFirst()
       return plain
@@ -26,7 +26,7 @@ enum YAMLEscape {
   }
 
   /// Returns the meaning of the text between two quotes on one line; nil if it has a malformed escape.
-  static func meaning(of written: Substring, between quote: Character) -> String? {
+  package static func meaning(of written: Substring, between quote: Character) -> String? {
     guard quote == "\"" else { return String(written.replacing("''", with: "'")) }
     var (text, rest): (String, Substring) = ("", written)
     while let next = rest.popFirst() {
