@@ -18,7 +18,7 @@ def by_name(answer):
 
 
 def replay(lab, test, code=1):
-    return lab.orrery(shlex.join(["test", "-q", "--no-story", *shlex.split(test["replay"])[2:]]), code, PATH=PATH)
+    return lab.orrery(shlex.join(["test", "-q", *shlex.split(test["replay"])[2:]]), code, PATH=PATH)
 
 
 def test_a_rare_draw_of_random_bytes_is_found_and_replays_as_a_single_lap(lab):

@@ -1,5 +1,6 @@
 #if os(Linux)
 import OrreryLinux
+import OrreryPlatform
 
 /// Keeps a `TestUse` for each test; in doubt, a test depends on the schedule.
 extension TestStalls {
@@ -16,11 +17,18 @@ extension TestStalls {
       })
   }()
 
+  /// Asks the kernel, since the C library would execute `rdtsc`, which traps here too (`TimeStampTrap`).
+  static var realTime: Duration {
+    var time: timeval = timeval()
+    _ = withUnsafeMutablePointer(to: &time) { RealCall.getTimeOfDay(Int(bitPattern: $0), 0) }
+    return .seconds(time.tv_sec) + .microseconds(time.tv_usec)
+  }
+
   /// Counts a trapped call for the present test.
   func countCall(of thread: TracedThread) {
     let last: Int = uses.count - 1
     uses[last].calls += 1
-    if let startOfUse { uses[last].realTime = .now - startOfUse }
+    if let startOfUse { uses[last].realTime = max(.zero, Self.realTime - startOfUse) }
     guard let runner else { return }
     if thread === runner {
       if let touch = Self.callsOfChance[thread.registers.call] { note(touch) }
@@ -33,7 +41,7 @@ extension TestStalls {
 
   func beginUse(of name: String, by thread: TracedThread, isStart: Bool) {
     uses.append(TestUse(name: name, isStart: isStart))
-    if startOfUse != nil { startOfUse = .now }
+    if startOfUse != nil { startOfUse = Self.realTime }
     // Goroutines take turns without any system call.
     if thread.process.code.first?.table.isGo == true { note(.rivals) }
   }

@@ -38,7 +38,7 @@ final class TestStalls {
   /// What each test has done; the last entry is that of the present one.
   var uses: [TestUse] = [TestUse(name: nil)]
   /// When the present entry began, in real time; nil unless the run has laps, whose number is planned by that.
-  var startOfUse: ContinuousClock.Instant?
+  var startOfUse: Duration?
   unowned let stalls: NodeStalls
   private var draw: Draw
   private var reader: (any TestBoundaryReader)?
@@ -58,7 +58,7 @@ final class TestStalls {
   ) {
     (self.stalls, self.conditions, self.draw) = (stalls, conditions, draw)
     reader = runners?.reader
-    startOfUse = conditions.firstLap.map { _ in .now }
+    startOfUse = conditions.firstLap.map { _ in Self.realTime }
     window = TestWindow(
       of: nil, by: draw, load: TestLoad(budget: .zero, by: draw), at: .start, olderThreads: 0,
       after: nil)
