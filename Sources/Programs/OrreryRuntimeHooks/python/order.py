@@ -122,7 +122,8 @@ def hook(name: str) -> "dict[str, Any]":
     names: "dict[str, Any]" = {"__name__": "orrery", "LAPS": LAPS}
     with open(f"{HOOKS}/{name}.txt", "rb") as file:
         exec(compile(file.read(), "<orrery>", "exec"), names)
-    names["CHANNEL"] = CHANNEL or names["CHANNEL"]
+    if CHANNEL:
+        names["CHANNEL"] = CHANNEL
     return names
 
 
