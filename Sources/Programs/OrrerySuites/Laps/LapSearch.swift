@@ -11,6 +11,19 @@ import Supervisor
 /// rounds of ever more laps. Each measures the tests anew, and the next keeps those that the time allows. Real time thus
 /// decides which runs are made, but never what one of them shows: each is a `ChangedRun`, which a replay can name.
 package struct LapSearch {
+  /// The real time of a search, which its caller measures.
+  package struct Time {
+    /// What a run of all the tests takes.
+    let wholeRun: Duration
+    /// Whether the laps go on for as long as there is time.
+    let isEndless: Bool
+    let left: () -> Duration
+
+    package init(wholeRun: Duration, isEndless: Bool, left: @escaping () -> Duration) {
+      (self.wholeRun, self.isEndless, self.left) = (wholeRun, isEndless, left)
+    }
+  }
+
   /// The laps of each test in the rounds after the first, and how many runs share them, so that two workers can.
   private static let rounds: [(laps: Int, runs: Int)] = [(30, 1), (128, 1), (420, 2)]
   /// The laps of the first round, which measures all tests and finds those that cannot run twice.
@@ -49,19 +62,16 @@ package struct LapSearch {
     (hasAllTests, self.seed, self.lab) = (areAll, seed, lab)
   }
 
-  /// Makes laps until each test has had about a thousand, or `isEndless` and the time is over.
-  ///
-  /// `wholeRun` is the real time of a run of all the tests.
-  package mutating func run(
-    wholeRun: Duration, isEndless: Bool, timeLeft: () -> Duration
-  ) -> LapResults {
-    let first: Int = min(Self.firstLaps, Int(timeLeft() / 2 / max(wholeRun, .milliseconds(1))))
+  /// Makes laps until each test has had about a thousand, or the time is over.
+  package mutating func run(within time: Time) -> LapResults {
+    let first: Int = min(
+      Self.firstLaps, Int(time.left() / 2 / max(time.wholeRun, .milliseconds(1))))
     var goesOn: Bool = first > 0 && make(first, lapsOf: candidates, inRuns: 1)
     var later: ArraySlice<(laps: Int, runs: Int)> = Self.rounds[...]
-    while goesOn, let round = later.popFirst() ?? (isEndless ? Self.rounds.last : nil) {
+    while goesOn, let round = later.popFirst() ?? (time.isEndless ? Self.rounds.last : nil) {
       // Half of the time is left for the cheapest tests.
-      let time: Duration = timeLeft() / (later.isEmpty ? 1 : 2) / round.runs
-      let (laps, tests): (Int, [TestName]) = affordable(round.laps, within: time)
+      let share: Duration = time.left() / (later.isEmpty ? 1 : 2) / round.runs
+      let (laps, tests): (Int, [TestName]) = affordable(round.laps, within: share)
       goesOn = laps >= Self.fewestLaps && make(laps, lapsOf: tests, inRuns: round.runs)
     }
     var results: LapResults = LapResults()
@@ -74,7 +84,7 @@ package struct LapSearch {
   private func affordable(_ laps: Int, within time: Duration) -> (laps: Int, tests: [TestName]) {
     let priced: [(test: TestName, cost: Duration, rank: Duration)] = candidates.compactMap { test in
       guard let sum = costs[test] else { return nil }
-      let cost: Duration = max(sum.realTime / sum.count, .microseconds(1))
+      let cost: Duration = max(sum.cost, .microseconds(1))
       return (test, cost, sum.meetsChance ? cost / Self.weightOfChance : cost)
     }.sorted { $0.rank < $1.rank }
     guard let cheapest = priced.map(\.cost).min() else { return (0, []) }

@@ -32,9 +32,14 @@ package struct RerunReport: Codable, Sendable {
   struct Laps: Codable, Sendable {
     /// How many it has begun.
     var count: Int = 0
+    /// The real time of all, and that of the longest.
     var realTime: Duration = .zero
+    var longest: Duration = .zero
     /// Whether it has met rivals, timers, sockets or random bytes.
     var meetsChance: Bool = false
+
+    /// What one more would take; the longest is left out, since it has warmed the runner up or shut it down.
+    var cost: Duration { count > 1 ? (realTime - longest) / (count - 1) : realTime }
   }
 
   /// The report of a run whose process has ended early.
@@ -86,7 +91,7 @@ extension RerunReport {
       guard let name = use.name, case let unit = TestName(name).selectable.name else { continue }
       var sum: Laps = laps[unit] ?? Laps()
       if use.isStart, name == unit { sum.count += 1 }
-      sum.realTime += use.realTime
+      (sum.realTime, sum.longest) = (sum.realTime + use.realTime, max(sum.longest, use.realTime))
       sum.meetsChance = sum.meetsChance || use.dependsOnSchedule
       laps[unit] = sum
     }

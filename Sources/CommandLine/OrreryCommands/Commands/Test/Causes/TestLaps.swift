@@ -17,9 +17,9 @@ final class TestLaps {
     case afterRuns
   }
 
-  /// The part of the remaining time that laps may take, and that of the time of a fixed number of runs.
+  /// The part of the remaining time that laps may take, or of the time that a fixed number of runs has taken.
   private static let share: Double = 0.5
-  /// After a fixed number of runs they may take at least so many seconds, which is enough for a few cheap tests.
+  /// After a fixed number of runs a round may take at least so many seconds, which is enough for a few cheap tests.
   private static let leastSeconds: TimeInterval = 4
   /// The seconds of laps for a test that is known to fail without the simulation.
   private static let secondsOfAim: TimeInterval = 10
@@ -58,12 +58,16 @@ final class TestLaps {
       return nil
     }
     let spent: TimeInterval = Date().timeIntervalSince(began)
-    let (seconds, isEndless): (TimeInterval, Bool)
+    let time: LapSearch.Time
     switch budget {
-    case .share(let end, let endless):
-      (seconds, isEndless) = (end.timeIntervalSinceNow * Self.share, endless)
+    case .share(let end, let isEndless):
+      let wholeRun: TimeInterval = spent * Double(min(jobs, result.runs)) / Double(result.runs)
+      time = Self.time(
+        of: end.timeIntervalSinceNow * Self.share, wholeRun: wholeRun, isEndless: isEndless)
     case .afterRuns where isLast:
-      (seconds, isEndless) = (max(Self.leastSeconds, spent * Self.share), false)
+      // The starts of the runner are not charged, so cheap tests get the same laps on a busy machine.
+      let each: Duration = .seconds(max(Self.leastSeconds, spent * Self.share / 2))
+      time = LapSearch.Time(wholeRun: .zero, isEndless: false) { each }
     case .afterRuns: return nil
     }
     let failed: [SuiteFailure] = result.groups.filter { !isOfLoad($0) }.map(SuiteFailure.init)
@@ -71,10 +75,7 @@ final class TestLaps {
     let all: [TestTally] = (result.judged[0].tally?.tests ?? []).filter { !$0.name.isEmpty }
     let tests: [TestName] = all.filter { $0.passed > 0 }.map { ($0.logName ?? $0.id).selectable }
       .filter { !excluded.contains($0) }
-    let wholeRun: TimeInterval = spent * Double(min(jobs, result.runs)) / Double(result.runs)
-    return search(
-      tests, areAll: excluded.isEmpty, costing: wholeRun, after: result, for: seconds,
-      isEndless: isEndless)
+    return search(tests, areAll: excluded.isEmpty, after: result, within: time)
   }
 
   /// Seeks a seed for the tests that have failed only in a control run; nil if there are none.
@@ -87,15 +88,21 @@ final class TestLaps {
     guard run.repetitions != nil, lowestSeed != .max, !tests.isEmpty else { return nil }
     // Other seeds than those of the earlier laps.
     lowestSeed &+= UInt64(VariationRound.length)
-    return search(
-      tests, areAll: false, costing: 0, after: result, for: Self.secondsOfAim, isEndless: true)
+    let time: LapSearch.Time = Self.time(of: Self.secondsOfAim, wholeRun: 0, isEndless: true)
+    return search(tests, areAll: false, after: result, within: time)
   }
 
-  /// Gives some tests all laps that fit into some seconds.
+  private static func time(of seconds: TimeInterval, wholeRun: TimeInterval, isEndless: Bool)
+    -> LapSearch.Time
+  {
+    let end: Date = Date() + seconds
+    return LapSearch.Time(wholeRun: .seconds(wholeRun), isEndless: isEndless) {
+      .seconds(max(0, end.timeIntervalSinceNow))
+    }
+  }
+
   private func search(
-    _ tests: [TestName], areAll: Bool, costing wholeRun: TimeInterval, after result: CampaignResult,
-    for seconds: TimeInterval,
-    isEndless: Bool
+    _ tests: [TestName], areAll: Bool, after result: CampaignResult, within time: LapSearch.Time
   ) -> LapResults {
     let workers: RerunWorkers = RerunWorkers(of: file, jobs: jobs, labelled: "laps", in: context)
     defer { workers.finish() }
@@ -103,9 +110,6 @@ final class TestLaps {
       reruns: Reruns(on: workers), draws: draws, runs: result.runs,
       command: TypedSuiteCommand(context.arguments))
     var search: LapSearch = LapSearch(of: tests, areAll: areAll, after: lowestSeed, in: lab)
-    let end: Date = Date() + seconds
-    return search.run(wholeRun: .seconds(wholeRun), isEndless: isEndless) {
-      .seconds(max(0, end.timeIntervalSinceNow))
-    }
+    return search.run(within: time)
   }
 }
