@@ -17,8 +17,8 @@ extension CommandSpecification {
       .value(
         .runs, "N", .integer(1...1_000_000),
         help:
-          "Stop after this many runs. By default, stop after 100 runs, or sooner once a minute has "
-          + "passed and 8 runs have ended."),
+          "Stop after this many runs. By default, stop within a minute, but not before 4 runs have "
+          + "ended, or 8 with --faults."),
       .value(.budget, "DURATION", .duration, help: "Stop after this time, such as 90s or 10m."),
       .value(.seed, "N", .seed, help: "The first seed; the others follow it."),
       .value(

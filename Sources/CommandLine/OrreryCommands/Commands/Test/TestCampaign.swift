@@ -11,14 +11,16 @@ import Terminal
 struct TestCampaign {
   /// The number of runs without `--runs` or `--for`, in which a test that fails once in 20 runs almost always shows.
   private static let defaultRuns: Int = 100
+  /// That number for a suite without laps, whose tests get one draw a run.
+  private static let defaultRunsWithoutLaps: Int = 1_000
   /// The number of seeds with only `--for`, which is more than any campaign can make.
   private static let unlimitedRuns: Int = 1_000_000_000
   /// Without `--runs` or `--for` the runs end after this time, which leaves the rest of a minute to the control run.
   private static let defaultSeconds: TimeInterval = 40
-  /// By this time such a campaign should have ended; until then it goes on to its first round, which tries every variation.
+  /// By this time such a campaign should have ended; until then it may complete its first round of variations.
   private static let secondsInAll: TimeInterval = 55
   /// It has at least this many runs, however slow they are: a calm one, and three that try most variations.
-  private static let leastRuns: Int = 4
+  private static let leastRunsWithoutFaults: Int = 4
   /// The most time in which such a campaign repeats its control run.
   private static let secondsOfRepetitions: TimeInterval = 10
   /// With `--for`, the repetitions follow the runs, for this part of its time.
@@ -39,6 +41,11 @@ struct TestCampaign {
     (self.context, self.date, self.base, self.control) = (context, date, base, control)
     // The summary gives a replay command for each failure, and that command tells the story.
     self.context.presentation.tellsStories = false
+  }
+
+  /// Each run has only a few faults, so those get a whole round.
+  private var leastRuns: Int {
+    context.arguments[.faults] == nil ? Self.leastRunsWithoutFaults : Int(VariationRound.length)
   }
 
   /// Runs the campaign of the scenario that `orrery test` has written, and reports its result.
@@ -73,7 +80,14 @@ struct TestCampaign {
     var options: CampaignOptions = try CampaignOptions(of: .named([path]), readingFrom: context)
     let isTimed: Bool = options.limits.seconds != nil
     let isDefault: Bool = !isTimed && options.limits.runs == nil
-    let count: Int = options.limits.runs ?? (isTimed ? Self.unlimitedRuns : Self.defaultRuns)
+    let file: ScenarioFile = try context.product.scenario(path)
+    let seconds: TimeInterval? = isDefault ? Self.defaultSeconds : options.limits.seconds
+    options.laps = TestLaps(
+      of: file, jobs: options.jobs,
+      within: seconds.map { .share(of: began + $0, isEndless: !isDefault) } ?? .afterRuns,
+      in: context)
+    let usual: Int = options.laps == nil ? Self.defaultRunsWithoutLaps : Self.defaultRuns
+    let count: Int = options.limits.runs ?? (isTimed ? Self.unlimitedRuns : usual)
     // Without a seed of its own, a resumed campaign keeps the range and the limits that it has recorded.
     let hasRecord: Bool = try CampaignRunner.campaignToResume(options) != nil
     if options.seeds != nil || !hasRecord {
@@ -81,7 +95,7 @@ struct TestCampaign {
       options.forecast =
         TestForecast(
           of: options, runs: count,
-          stoppingAfter: isDefault ? (Self.defaultSeconds, Self.leastRuns) : nil
+          stoppingAfter: isDefault ? (Self.defaultSeconds, leastRuns) : nil
         ).sentence
       let first: UInt64 = firstSeed(given: options.seeds)
       options.seeds = .range(first...(first + min(UInt64(count - 1), .max - first)))
@@ -89,13 +103,7 @@ struct TestCampaign {
     options.limits.runs = nil
     options.printsHeading = false
     options.testReplay = replayCommand
-    let file: ScenarioFile = try context.product.scenario(path)
     options.causes = TestCauses(of: file, jobs: options.jobs, in: context)
-    let seconds: TimeInterval? = isDefault ? Self.defaultSeconds : options.limits.seconds
-    options.laps = TestLaps(
-      of: file, jobs: options.jobs,
-      within: seconds.map { .share(of: began + $0, isEndless: !isDefault) } ?? .afterRuns,
-      in: context)
     options.control = control
     if seconds != nil,
       MachineDraws(of: file.scenario)?.variations.choice.varied.contains(.laps) == true
@@ -117,7 +125,7 @@ struct TestCampaign {
 
   /// Returns why a campaign without `--runs` or `--for` has to stop, or nil if it may go on.
   private func defaultReasonToStop(_ result: CampaignResult) -> String? {
-    guard result.runs >= Self.leastRuns else { return nil }
+    guard result.runs >= leastRuns else { return nil }
     if result.runs >= VariationRound.length, result.unknown.count == result.runs {
       return "no run could be judged"
     }
