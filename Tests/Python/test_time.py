@@ -223,6 +223,61 @@ def test_a_limit_of_real_time_leaves_the_run_undecided(lab, limit, flags, words)
     assert words in output and "s.json5@0x7" in output
 
 
+def suite(lab, text, flags="--runs 1"):
+    """Runs a Python program as a suite that announces no tests, and must pass."""
+    command = " ".join(python(lab, "t.py", text))
+    lab.orrery(f"test --seed 1 --jobs 1 --control off {flags} -- {command}")
+
+
+def test_readings_in_a_test_differ_by_a_microsecond_and_never_go_back(lab):
+    suite(lab, """
+there, back, last = os.pipe(), os.pipe(), 0
+def read_often(last, count):
+    for lap in range(count):
+        reading = time.time_ns()
+        assert reading - last >= 1000, (lap, reading - last)
+        last = reading
+        if lap % 41 == 40: os.stat("."), os.getcwd(), os.write(2, b"")
+    return last
+if os.fork() == 0:
+    while text := os.read(there[0], 99).strip(b"."): os.write(back[1], b"%d" % read_often(int(text), 7))
+    os._exit(0)
+os.close(back[1])
+for count in range(1, 100):
+    os.write(there[1], b"%d" % read_often(last, count))
+    last = int(os.read(back[0], 99))
+os.write(there[1], b".")
+""", "--runs 3")
+
+
+POLLER = """
+server, client = _socket.socket(), _socket.socket()
+server.bind((b"127.0.0.1", 7000))
+server.listen()
+client.connect((b"127.0.0.1", 7000))
+end = server._accept()[0]
+def exchange(count, reply):
+    start = now()
+    for lap in range(count):
+        client.send(b"ready?"), os.read(end, 9), os.write(end, reply(lap)), client.recv(9)
+    return now() - start
+"""
+
+
+@pytest.mark.parametrize("reply, check", [('b"no"', "> 0.5"), ('b"%d" % lap', "< 0.1")], ids=["same", "changing"])
+@pytest.mark.slow
+def test_time_runs_faster_only_while_a_long_poll_gets_the_same_reply(lab, reply, check):
+    suite(lab, f"""{POLLER}
+assert exchange(10500, lambda lap: {reply}) < 1
+assert exchange(1000, lambda lap: {reply}) {check}
+""")
+
+
+@pytest.mark.slow
+def test_a_test_that_computes_until_a_deadline_reaches_it(lab):
+    suite(lab, "due = now() + 1\nassert any(sum(range(1000)) and now() > due for _ in range(8000))")
+
+
 def test_nodes_that_start_together_differ_by_a_millisecond(lab):
     server = {"command": python(lab, "s.py", "print('born', time.time_ns() // 10**6); time.sleep(99)")}
     scenario(lab, ["/bin/sleep", "3"], server, 5, [{"at": "1s", "for": "1s", "do": "crash", "node": "db"}])

@@ -17,6 +17,8 @@ package final class Connection {
   package let local: Endpoint
   package let remote: Endpoint
   package let isLocal: Bool
+  /// Whether a listener has accepted this end.
+  package var isAccepted: Bool { dialogue.isServer }
   /// The address of loopback to which the program connected, if that is a published port.
   package var published: Endpoint?
   let token: UInt32

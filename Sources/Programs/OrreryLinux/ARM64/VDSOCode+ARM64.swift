@@ -15,6 +15,9 @@ package enum VDSOCode {
   private static let branch: Int = 0x1400_0000
   private static let branchDistanceMask: Int = 0x3ff_ffff
   private static let instructionSize: Int = 4
+  /// The instruction `add x11, x11, #0`, whose operand of 12 bits begins at the bit `addendShift`.
+  private static let addReadingTime: Int = 0x9100_016b
+  private static let addendShift: Int = 10
 
   /// The body of `clock_gettime`, which takes the clock's ID in w0 and a pointer to a `timespec` in x1.
   private static let clockGetTime: [Int] = [
@@ -28,7 +31,7 @@ package enum VDSOCode {
     0xf100_054a,  // subs x10, x10, #1
     0xf900_012a,  // str x10, [x9]
     0x5400_01a4,  // b.mi clock_trap
-    0x9100_156b,  // add x11, x11, #5 ; a reading takes 5 ns
+    addReadingTime,  // add x11, x11, #readingTime
     0xf900_052b,  // str x11, [x9, #8]
     0x3500_0060,  // cbnz w0, clock_split ; only clock 0 is the wall clock
     0xf940_092c,  // ldr x12, [x9, #16]
@@ -56,7 +59,7 @@ package enum VDSOCode {
     0xf100_054a,  // subs x10, x10, #1
     0xf900_012a,  // str x10, [x9]
     0x5400_01c4,  // b.mi day_trap
-    0x9100_156b,  // add x11, x11, #5 ; a reading takes 5 ns
+    addReadingTime,  // add x11, x11, #readingTime
     0xf900_052b,  // str x11, [x9, #8]
     0xf940_092c,  // ldr x12, [x9, #16]
     0x8b0c_016b,  // add x11, x11, x12 ; the wall clock
@@ -99,10 +102,11 @@ package enum VDSOCode {
   /// Returns the 8-byte words to write into the vDSO, each with its offset there.
   ///
   /// The bodies go to the unused room at the offset `spare`, and each function's entry becomes a branch to its body.
-  /// `address` is that of the three words in the process.
+  /// `address` is that of the three words in the process, and `readingTime` the nanoseconds that a reading takes.
   package static func patches(
-    for functions: [(name: String, offset: Int)], spare: Int, clockAt address: Int
+    for functions: [(name: String, offset: Int)], spare: Int, clockAt address: Int, readingTime: Int
   ) -> [(offset: Int, word: Int)] {
+    assert((0..<1 << 12).contains(readingTime), "the time fits into one instruction")
     let entries: [(offset: Int, word: Int)] = functions.map { name, offset in
       let entry: Int =
         switch name {
@@ -117,8 +121,11 @@ package enum VDSOCode {
       let jump: Int = branch | distance & branchDistanceMask
       return (offset, jump << 32 | landingPad)
     }
+    let readers: [Int] = (clockGetTime + getTimeOfDay).map { (word: Int) in
+      word == addReadingTime ? word | readingTime << addendShift : word
+    }
     let parts: [[Int]] = [
-      clockGetTime, getTimeOfDay, clockGetResolution, unsupported,
+      readers, clockGetResolution, unsupported,
       // The two halves of `words`, and padding up to a whole word.
       [address & 0xffff_ffff, address >> 32, 0],
     ]

@@ -11,60 +11,64 @@ package enum VDSOCode {
   package static let symbolPrefix: String = "__vdso_"
 
   /// The body of `clock_gettime`, which takes the clock's ID in edi and a pointer to a `timespec` in rsi.
-  private static let clockGetTime: [[UInt8]] = [
-    [0x83, 0xff, 0x07],  // cmp edi, 7
-    [0x77, 0x34],  // ja clock_trap
-    [0xb8, 0xd3, 0x00, 0x00, 0x00],  // mov eax, 0xd3 ; the bits of clocks 0, 1, 4, 6 and 7
-    [0x0f, 0xa3, 0xf8],  // bt eax, edi
-    [0x73, 0x2a],  // jnc clock_trap
-    [0x49, 0xff, 0x08],  // dec qword ptr [r8] ; the readings left
-    [0x78, 0x25],  // js clock_trap
-    [0x49, 0x83, 0x40, 0x08, 0x05],  // add qword ptr [r8 + 8], 5 ; a reading takes 5 ns
-    [0x49, 0x8b, 0x40, 0x08],  // mov rax, [r8 + 8]
-    [0x85, 0xff],  // test edi, edi
-    [0x75, 0x04],  // jnz clock_split ; only clock 0 is the wall clock
-    [0x49, 0x03, 0x40, 0x10],  // add rax, [r8 + 16]
-    // clock_split:
-    [0x31, 0xd2],  // xor edx, edx
-    [0xb9, 0x00, 0xca, 0x9a, 0x3b],  // mov ecx, 1000000000
-    [0x48, 0xf7, 0xf1],  // div rcx
-    [0x48, 0x89, 0x06],  // mov [rsi], rax ; seconds
-    [0x48, 0x89, 0x56, 0x08],  // mov [rsi + 8], rdx ; nanoseconds
-    [0x31, 0xc0],  // xor eax, eax
-    [0xc3],  // ret
-    // clock_trap:
-    [0xb8, 0xe4, 0x00, 0x00, 0x00],  // mov eax, 228 ; SYS_clock_gettime
-    [0x0f, 0x05],  // syscall
-    [0xc3],  // ret
-  ]
+  private static func clockGetTime(taking time: Int) -> [[UInt8]] {
+    [
+      [0x83, 0xff, 0x07],  // cmp edi, 7
+      [0x77, 0x37],  // ja clock_trap
+      [0xb8, 0xd3, 0x00, 0x00, 0x00],  // mov eax, 0xd3 ; the bits of clocks 0, 1, 4, 6 and 7
+      [0x0f, 0xa3, 0xf8],  // bt eax, edi
+      [0x73, 0x2d],  // jnc clock_trap
+      [0x49, 0xff, 0x08],  // dec qword ptr [r8] ; the readings left
+      [0x78, 0x28],  // js clock_trap
+      [0x49, 0x81, 0x40, 0x08] + immediate(time, size: 4),  // add qword ptr [r8 + 8], time
+      [0x49, 0x8b, 0x40, 0x08],  // mov rax, [r8 + 8]
+      [0x85, 0xff],  // test edi, edi
+      [0x75, 0x04],  // jnz clock_split ; only clock 0 is the wall clock
+      [0x49, 0x03, 0x40, 0x10],  // add rax, [r8 + 16]
+      // clock_split:
+      [0x31, 0xd2],  // xor edx, edx
+      [0xb9, 0x00, 0xca, 0x9a, 0x3b],  // mov ecx, 1000000000
+      [0x48, 0xf7, 0xf1],  // div rcx
+      [0x48, 0x89, 0x06],  // mov [rsi], rax ; seconds
+      [0x48, 0x89, 0x56, 0x08],  // mov [rsi + 8], rdx ; nanoseconds
+      [0x31, 0xc0],  // xor eax, eax
+      [0xc3],  // ret
+      // clock_trap:
+      [0xb8, 0xe4, 0x00, 0x00, 0x00],  // mov eax, 228 ; SYS_clock_gettime
+      [0x0f, 0x05],  // syscall
+      [0xc3],  // ret
+    ]
+  }
 
   /// The body of `gettimeofday`, which takes a pointer to a `timeval` in rdi and one to a time zone in rsi.
-  private static let getTimeOfDay: [[UInt8]] = [
-    [0x48, 0x85, 0xf6],  // test rsi, rsi
-    [0x75, 0x36],  // jnz day_trap
-    [0x48, 0x85, 0xff],  // test rdi, rdi
-    [0x74, 0x31],  // jz day_trap
-    [0x49, 0xff, 0x08],  // dec qword ptr [r8] ; the readings left
-    [0x78, 0x2c],  // js day_trap
-    [0x49, 0x83, 0x40, 0x08, 0x05],  // add qword ptr [r8 + 8], 5 ; a reading takes 5 ns
-    [0x49, 0x8b, 0x40, 0x08],  // mov rax, [r8 + 8]
-    [0x49, 0x03, 0x40, 0x10],  // add rax, [r8 + 16] ; the wall clock
-    [0x31, 0xd2],  // xor edx, edx
-    [0xb9, 0x00, 0xca, 0x9a, 0x3b],  // mov ecx, 1000000000
-    [0x48, 0xf7, 0xf1],  // div rcx
-    [0x48, 0x89, 0x07],  // mov [rdi], rax ; seconds
-    [0x89, 0xd0],  // mov eax, edx
-    [0x31, 0xd2],  // xor edx, edx
-    [0xb9, 0xe8, 0x03, 0x00, 0x00],  // mov ecx, 1000
-    [0xf7, 0xf1],  // div ecx
-    [0x48, 0x89, 0x47, 0x08],  // mov [rdi + 8], rax ; microseconds
-    [0x31, 0xc0],  // xor eax, eax
-    [0xc3],  // ret
-    // day_trap:
-    [0xb8, 0x60, 0x00, 0x00, 0x00],  // mov eax, 96 ; SYS_gettimeofday
-    [0x0f, 0x05],  // syscall
-    [0xc3],  // ret
-  ]
+  private static func getTimeOfDay(taking time: Int) -> [[UInt8]] {
+    [
+      [0x48, 0x85, 0xf6],  // test rsi, rsi
+      [0x75, 0x39],  // jnz day_trap
+      [0x48, 0x85, 0xff],  // test rdi, rdi
+      [0x74, 0x34],  // jz day_trap
+      [0x49, 0xff, 0x08],  // dec qword ptr [r8] ; the readings left
+      [0x78, 0x2f],  // js day_trap
+      [0x49, 0x81, 0x40, 0x08] + immediate(time, size: 4),  // add qword ptr [r8 + 8], time
+      [0x49, 0x8b, 0x40, 0x08],  // mov rax, [r8 + 8]
+      [0x49, 0x03, 0x40, 0x10],  // add rax, [r8 + 16] ; the wall clock
+      [0x31, 0xd2],  // xor edx, edx
+      [0xb9, 0x00, 0xca, 0x9a, 0x3b],  // mov ecx, 1000000000
+      [0x48, 0xf7, 0xf1],  // div rcx
+      [0x48, 0x89, 0x07],  // mov [rdi], rax ; seconds
+      [0x89, 0xd0],  // mov eax, edx
+      [0x31, 0xd2],  // xor edx, edx
+      [0xb9, 0xe8, 0x03, 0x00, 0x00],  // mov ecx, 1000
+      [0xf7, 0xf1],  // div ecx
+      [0x48, 0x89, 0x47, 0x08],  // mov [rdi + 8], rax ; microseconds
+      [0x31, 0xc0],  // xor eax, eax
+      [0xc3],  // ret
+      // day_trap:
+      [0xb8, 0x60, 0x00, 0x00, 0x00],  // mov eax, 96 ; SYS_gettimeofday
+      [0x0f, 0x05],  // syscall
+      [0xc3],  // ret
+    ]
+  }
 
   /// The bytes from the start of `clock_gettime` to that of `gettimeofday`: its length, rounded up to whole words.
   private static let timeOfDayOffset: Int = 80
@@ -74,9 +78,9 @@ package enum VDSOCode {
   /// Returns the 8-byte words to write into the vDSO, each with its offset there.
   ///
   /// The two long bodies go to the unused room at the offset `spare`, and their functions' entries jump there.
-  /// `address` is that of the three words in the process.
+  /// `address` is that of the three words in the process, and `readingTime` the nanoseconds that a reading takes.
   package static func patches(
-    for functions: [(name: String, offset: Int)], spare: Int, clockAt address: Int
+    for functions: [(name: String, offset: Int)], spare: Int, clockAt address: Int, readingTime: Int
   ) -> [(offset: Int, word: Int)] {
     let entries = functions.map { name, offset -> (Int, [[UInt8]]) in
       switch name {
@@ -88,7 +92,8 @@ package enum VDSOCode {
     }
     let load: [UInt8] = [0x49, 0xb8] + immediate(address, size: 8)  // movabs r8, address
     let bodies: [(Int, [[UInt8]])] = [
-      (spare, [load] + clockGetTime), (spare + timeOfDayOffset, [load] + getTimeOfDay),
+      (spare, [load] + clockGetTime(taking: readingTime)),
+      (spare + timeOfDayOffset, [load] + getTimeOfDay(taking: readingTime)),
     ]
     return (bodies + entries).flatMap { words(of: Array($1.joined()), at: $0) }
   }

@@ -35,6 +35,8 @@ final class SimulatedKernel {
   /// Whether the program is a `setup` command, such as `initdb`, which prepares a node's files before the cluster
   /// starts.
   let isSetup: Bool
+  /// Whether the program is a suite or one of its services, in a scenario with variations.
+  let isUnderTest: Bool
   let instruments: Instruments
   let log: CallLogger?
   let debugger: GDBStub?
@@ -53,6 +55,7 @@ final class SimulatedKernel {
   init(_ launch: Launch, seed: UInt64, switching: UInt64, on host: Host?) throws(ProgramFailure) {
     (self.host, randomness) = (host, ProgramRandomness(seed: seed, sources: host?.randomSources))
     isSetup = launch.isSetup
+    isUnderTest = host?.plan.conditions != nil
     clock = VirtualClock(
       randomness: randomness, epoch: host?.plan.epoch ?? CalendarTime.usual.nanoseconds,
       uptimeShift: host?.plan.conditions?.uptimeShift ?? .zero)
@@ -84,6 +87,11 @@ final class SimulatedKernel {
 
   /// Whether the program was restored from a snapshot, and so shares its namespaces with other runs from that snapshot.
   var isRestored: Bool { table.processes.first?.isRestored == true }
+
+  /// The nanoseconds that a reading of the clock takes in the vDSO.
+  var readingTime: RawDuration {
+    isUnderTest ? VirtualClock.readingTimeInTests : VirtualClock.readingTime
+  }
 
   /// Captures the output of an extra command, started as by `docker exec`, from the reading end of a pipe; returns the
   /// number that identifies this output stream.

@@ -37,6 +37,14 @@ final class VirtualClock {
   static let usualUptime: Nanoseconds = .seconds(1_000)
   /// The virtual time that every trapped call takes, so that a loop which waits for the clock comes to an end.
   private static let callCost: Nanoseconds = Nanoseconds(200)
+  /// The nanoseconds that a reading takes if the vDSO answers it.
+  ///
+  /// All that it answers in a row take less than one trapped call, so this clock need not learn of them.
+  static let readingTime: RawDuration = 5
+  /// The nanoseconds that every reading takes in a test, where two timestamps with work between them must differ.
+  ///
+  /// That is over a microsecond even after both were rounded to floating-point seconds since 1970.
+  static let readingTimeInTests: RawDuration = 1_250
   /// How many polls (clock readings or yields) take no time after the clock is stopped.
   ///
   /// A program that makes more must be waiting for the clock to advance.

@@ -20,8 +20,6 @@ struct ProgramImage {
   }
 
   /// How many readings of the clock the vDSO answers before one traps.
-  ///
-  /// Each takes 5 ns of virtual time, so together they take less than one trapped call.
   static let fastReadings: Int64 = 32
 
   /// The offsets of the vDSO's functions and of its ELF section headers, which are the same in every process.
@@ -61,7 +59,9 @@ struct ProgramImage {
   /// Derives the process's address layout from the seed, and patches its code and its vDSO.
   ///
   /// Returns the address from which the vDSO reads the virtual time, or nil if the process gets no vDSO.
-  func prepare(by randomness: ProgramRandomness, isInExec: Bool) -> Pointer<ClockWords>? {
+  func prepare(by randomness: ProgramRandomness, readingTime: RawDuration, isInExec: Bool)
+    -> Pointer<ClockWords>?
+  {
     let mappings: [Mapping] = ProcessFile("maps", of: thread.identifier).mappings(onlyShared: false)
     CodePatch.write(\.replacement, in: mappings, of: thread)
     guard let inject = ExecInjector(thread, isInExec: isInExec) else { return nil }
@@ -81,7 +81,9 @@ struct ProgramImage {
     // The random bytes lie right above the kernel's vector, whose length must leave no trace.
     let (old, clock): (Int, Int) = (inject.registers.stack, (random - 32) & ~15)
     thread.write(all: [UInt8](repeating: 0, count: random - old), to: Pointer(old))
-    if let vdso = stack.values[.vdso], !patch(vdsoAt: vdso, clockAt: clock) {
+    if let vdso = stack.values[.vdso],
+      !patch(vdsoAt: vdso, clockAt: clock, readingTime: readingTime)
+    {
       stack.values[.vdso] = nil
     }
     let hook: RuntimeHook? =
@@ -95,10 +97,12 @@ struct ProgramImage {
     return stack.values[.vdso] == nil ? nil : Pointer(clock)
   }
 
-  private func patch(vdsoAt base: Int, clockAt address: Int) -> Bool {
+  private func patch(vdsoAt base: Int, clockAt address: Int, readingTime: RawDuration) -> Bool {
     guard let (functions, spare) = Self.layout else { return false }
-    return VDSOCode.patches(for: functions, spare: spare, clockAt: address)
-      .allSatisfy { thread.trace(.pokeText, address: base + $0.offset, data: $0.word) == 0 }
+    return VDSOCode.patches(
+      for: functions, spare: spare, clockAt: address, readingTime: Int(readingTime)
+    )
+    .allSatisfy { thread.trace(.pokeText, address: base + $0.offset, data: $0.word) == 0 }
   }
 }
 #endif

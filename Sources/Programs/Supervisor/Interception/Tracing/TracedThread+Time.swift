@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 
 extension TracedThread {
@@ -23,8 +24,24 @@ extension TracedThread {
   /// Advances the virtual clock for a trapped instruction such as `rdtsc`, after which the same thread keeps running.
   func chargeWithinTurn(by clock: VirtualClock, isPolling: Bool) {
     guard clock.charge(isPolling: isPolling) else { return }
+    if isPolling { load.probe.note(place: registers.stack) }
     load.noteCall(readings: isPolling ? 1 : 0)
     if let debt = load.takeDebt() { clock.spend(clock.varying(debt)) }
+  }
+
+  /// Advances the clock past the readings that the vDSO has answered in a thread's turn, which has just ended.
+  ///
+  /// Otherwise the next reading, in this process or another, could be earlier. If the thread stands at a poll, that
+  /// takes as long as such a reading.
+  func collectTime(for kernel: SimulatedKernel, isPolling: Bool) {
+    guard kernel.isUnderTest, !kernel.clock.isStopped,
+      let latest = process.clockAddress.flatMap({ read($0) })?.monotonic
+    else { return }
+    let lead: RawDuration =
+      latest &+ (isPolling ? kernel.readingTime : 0) &- kernel.clock.reading(of: .monotonic)
+    // A program may have overwritten the word.
+    let mostLead: RawDuration = (ProgramImage.fastReadings + 1) * kernel.readingTime
+    if lead > 0 { kernel.clock.spend(Nanoseconds(min(lead, mostLead))) }
   }
 
   /// Writes the virtual time into the process's memory for its vDSO to read, unless the value there is still recent

@@ -100,7 +100,8 @@ final class Tracer {
     let isAnswered: Bool =
       thread.call != nil && thread.registers.call < 0 && thread.restart == nil
       && thread.sequel == nil
-    thread.publishTime(of: kernel, isPolling: thread.call.map { calls.isPolling($0.row) } == true)
+    thread.publishTime(of: kernel, isPolling: isPolling(thread))
+    defer { if !isExiting { thread.collectTime(for: kernel, isPolling: isPolling(thread)) } }
     kernel.breakpoints?.beginTurn(of: thread)
     if case .change = thread.wait, thread.call?.deadline ?? .never > kernel.clock.now {
       thread.process.lastInput = kernel.clock.reading(of: .monotonic)
@@ -121,6 +122,10 @@ final class Tracer {
       guard follow(report, of: thread) else { return }
     }
     preconditionFailure("a thread vanished without a status")
+  }
+
+  private func isPolling(_ thread: TracedThread) -> Bool {
+    thread.call.map { calls.isPolling($0.row) } == true
   }
 
   private func nextReport(whileRunning thread: TracedThread) -> Reaper.Report? {
@@ -322,7 +327,7 @@ final class Tracer {
 
   private func prepareImage(of thread: TracedThread, isInExec: Bool = false) {
     thread.process.clockAddress = ProgramImage(thread: thread, on: kernel.host)
-      .prepare(by: kernel.randomness, isInExec: isInExec)
+      .prepare(by: kernel.randomness, readingTime: kernel.readingTime, isInExec: isInExec)
     if let stalls = kernel.stalls, let host = kernel.host {
       let program: ProgramKind = ProgramKind(of: thread, in: host.layout)
       thread.process.traits.isTool = program.isTool

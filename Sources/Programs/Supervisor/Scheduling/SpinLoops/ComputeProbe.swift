@@ -3,7 +3,27 @@
 ///
 /// A consumer of a backlog reads the clock once for each record, and a runtime's scheduler at each switch. Only the
 /// consumer may be charged much virtual time for a reading.
+///
+/// A server pays for a measurement once in a long run, but a suite in each short process. There most readings come from
+/// a runtime that times its own loading, compiling and collecting, which ends by itself. Such readings come from many
+/// depths of the stack, and those of a loop that waits for the clock from one or two. So `Patience` lets the former
+/// pass.
 struct ComputeProbe {
+  /// How many charged readings in a row a thread makes before a measurement that is due begins.
+  struct Patience {
+    /// The number for a thread whose readings come from many places.
+    let whenScattered: Int64
+    /// The number for a thread that is known to compute, since finding out whether it is heavy takes seconds.
+    let whenComputing: Int64
+
+    /// The many short streaks of a JIT compiler are not worth a second measurement.
+    static let ofServer: Patience = Patience(whenScattered: 0, whenComputing: 1_000)
+    /// A thread that computes has been charged four seconds after 16,000 readings, which ends most waits of a test.
+    static let ofTest: Patience = Patience(whenScattered: 8_000, whenComputing: 16_000)
+    /// Before any test is announced; by then the trapped readings have cost about as much as a measurement.
+    static let ofLoading: Patience = Patience(whenScattered: 128_000, whenComputing: 16_000)
+  }
+
   /// The number of instructions between two clock readings from which a thread counts as computing; a scheduler's
   /// switch takes fewer.
   private static let leastInstructions: Int = 10_000
@@ -16,7 +36,13 @@ struct ComputeProbe {
   /// For how many of the thread's time slices a probe looks for a long computation, since one loop iteration may make
   /// several system calls close together.
   private static let turns: Int = 8
+  /// The number of a thread's latest trapped readings of which half must come from one place to show a loop.
+  private static let keptPlaces: Int = 32
 
+  /// Nil for a thread that is never measured.
+  var patience: Patience? = .ofServer
+  /// The stack pointers of the latest trapped readings, the oldest first.
+  private var places: [Int] = []
   /// The instructions that the thread executed between two system calls in the last measurement; counting stops at a
   /// limit.
   private var instructions: Int = 0
@@ -32,11 +58,20 @@ struct ComputeProbe {
   var isComputing: Bool { instructions >= Self.leastInstructions }
   var isHeavy: Bool { instructions >= Self.heavyInstructions }
 
+  private var isScattered: Bool { 2 * places.count { $0 == places.last } < places.count }
+
+  /// Notes the stack pointer of a reading that has trapped.
+  mutating func note(place: Int) {
+    if places.count == Self.keptPlaces { places.removeFirst() }
+    places.append(place)
+  }
+
   /// Counts some readings, which are the latest of so many in a row that are charged.
   mutating func note(readings count: Int64, inRow streak: Int64) {
     readings += count
-    // Measuring a heavy thread takes seconds, which the many short streaks of a JIT compiler are not worth.
-    guard readings > due, !isComputing || streak >= Self.leastGap else { return }
+    guard readings > due, let patience, !isComputing || streak >= patience.whenComputing,
+      streak >= patience.whenScattered || !isScattered
+    else { return }
     (turnsLeft, due) = (Self.turns, Self.backoff * readings + Self.leastGap)
   }
 

@@ -76,12 +76,23 @@ struct Pacer {
       thread.load.speedCheck.noteCall(isGetCPU: row.number == Self.getCPU, isPolling: isPolling))
     guard kernel.clock.charge(isPolling: isPolling) else { return }
     let isTransfer: Bool = Self.transfers.indices.contains(row.number) && Self.transfers[row.number]
+    if isPolling {
+      thread.load.probe.patience = patience(with: thread)
+      thread.load.probe.note(place: thread.registers.stack)
+    }
     thread.load.noteCall(
       readings: isBatch ? ProgramImage.fastReadings + 1 : isPolling ? 1 : 0, isTransfer: isTransfer)
     if isTransfer { kernel.clock.noteOutput() }
     guard let debt = thread.load.takeDebt() else { return }
     thread.load.unseenTime = thread.load.unseenTime + debt
     stall(thread, for: kernel.clock.varying(debt))
+  }
+
+  /// How soon a thread is measured; never in a suite's compiler or launcher, which does not compute until a deadline.
+  private func patience(with thread: TracedThread) -> ComputeProbe.Patience? {
+    guard kernel.isUnderTest else { return .ofServer }
+    if thread.process.traits.isTool { return nil }
+    return kernel.stalls?.tests?.label == nil ? .ofLoading : .ofTest
   }
 
   /// Updates a thread's `ThreadLoad` from how its system call was handled: whether it blocks, has finished a wait, or

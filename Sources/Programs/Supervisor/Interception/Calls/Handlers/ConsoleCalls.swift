@@ -22,10 +22,12 @@ struct ConsoleCalls: CallHandler {
     switch (request, kernel.instruments.console) {
     case (.query, let console): return .answer(console == nil ? 0 : console == .failures ? 2 : 1)
     case (.stopClock, _), (.startClock, _):
+      thread.collectTime(for: kernel, isPolling: false)
       clock.isStopped = request == .stopClock
       kernel.scheduler.favourite = clock.isStopped ? thread : nil
       // What the vDSO has counted meanwhile must not show.
       process.publishedTime = nil
+      if kernel.isUnderTest { thread.publishTime(of: kernel, isPolling: false) }
       return .answer(0)
     case (_, nil): return .failure(ENOTTY)
     case (.write, _):

@@ -61,6 +61,7 @@ struct SocketTransfers: ServerCallHandler {
       done += bytes.count
       guard flags & MSG_PEEK == 0 else { break }
       file.stack.attempts.note(reading: bytes, from: connection)
+      kernel.note(reading: bytes, from: file)
       connection.consume(bytes.count + (connection.skipsNextByte ? 1 : 0), at: file.stack.now)
       if connection.isLocal { kernel.scheduler.noteChange() }
       file.stack.push(connection)
@@ -194,6 +195,7 @@ struct SocketTransfers: ServerCallHandler {
         return .failure(EFAULT)
       }
       file.stack.attempts.note(writing: bytes, to: connection, at: file.stack.now)
+      kernel.note(writing: bytes, to: file, by: thread)
       connection.write(bytes, wantsMore: hasMore)
       if !bytes.isEmpty { thread.load.noteSend(isLocal: connection.isLocal) }
       if flags & MSG_OOB != 0, !bytes.isEmpty { connection.markUrgent() }

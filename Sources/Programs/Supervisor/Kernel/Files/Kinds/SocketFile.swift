@@ -10,6 +10,7 @@ final class SocketFile: SimulatedFile, @unchecked Sendable {
   let socket: Socket
   let stack: NetworkStack
   var isBlocking: Bool
+  var polls: PollStreak = PollStreak()
 
   init(_ socket: Socket, in stack: NetworkStack, isBlocking: Bool) {
     self.socket = socket
