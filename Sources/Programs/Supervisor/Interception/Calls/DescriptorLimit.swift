@@ -36,6 +36,15 @@ struct DescriptorLimit {
     return SystemCall.Handling(support: handling.support, action: action)
   }
 
+  /// The real `RLIMIT_NOFILE` of a thread, below which its new descriptors must lie.
+  static func realLimit(of thread: pid_t) -> Int {
+    var limit: rlimit = rlimit()
+    _ = withUnsafeMutablePointer(to: &limit) {
+      RealCall.resourceLimit(Int(thread), Int(RLIMIT_NOFILE.rawValue), 0, Int(bitPattern: $0))
+    }
+    return Int(clamping: limit.rlim_cur)
+  }
+
   static func need(of call: CallContext) -> Int {
     switch call.name {
     case "pipe", "pipe2", "socketpair": 2

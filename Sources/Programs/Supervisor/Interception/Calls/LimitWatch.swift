@@ -13,6 +13,8 @@ struct LimitWatch {
   /// The calls that take room in the file of their third argument.
   private static let copiers: Set<Int> = numbers(of: ["copy_file_range", "splice"])
   private static let makers: Set<Int> = numbers(of: DescriptorLimit.makers)
+  /// The number of free descriptors below which counting them again and again costs more than seeing each result.
+  private static let fewDescriptors: Int = 128
 
   let call: CallContext
 
@@ -22,19 +24,20 @@ struct LimitWatch {
 
   /// Extends the decision on a call so that its result is seen, if that can tell of a limit.
   func watching(_ treatment: Treatment) -> Treatment {
-    guard call.kernel.host != nil, let number = call.thread.call?.row.number else {
+    guard let host = call.kernel.host, let number = call.thread.call?.row.number else {
       return treatment
     }
     let target: Int32? =
       Self.writers.contains(number)
       ? call[0] as Int32 : Self.copiers.contains(number) ? call[2] as Int32 : nil
     guard target != nil || Self.makers.contains(number) else { return treatment }
+    let mayLackDescriptors: Bool = target == nil && !takeHeadroom(on: host)
     switch treatment {
     case .execute:
       // Seeing a result costs another stop, which a write to a pipe is spared.
       let mayFail: Bool =
         target.map { !(call.kernel.file($0, of: call.thread.process) is StreamFile) }
-        ?? (DescriptorLimit.need(of: call) > 0)
+        ?? mayLackDescriptors
       return mayFail ? watching(.rewrite()) : treatment
     case .rewrite(let real, let arguments, let finish):
       return .rewrite(call: real, arguments: arguments) {
@@ -53,6 +56,26 @@ struct LimitWatch {
     }
   }
 
+  /// Takes the descriptors that the call makes from its process's headroom; false if it may exceed the node's limit.
+  private func takeHeadroom(on host: Host) -> Bool {
+    let (need, files): (Int, DescriptorTable) = (DescriptorLimit.need(of: call), call.process.files)
+    guard need > 0 else { return true }
+    if let left = files.headroom, left < need {
+      let free: Int = min(host.limits[.descriptors], Self.ceiling) - call.thread.descriptorCount
+      // The other half is for those that no call of `makers` makes, such as the ones that a Unix socket brings.
+      files.headroom = free < Self.fewDescriptors ? nil : free / 2
+    }
+    files.headroom? -= need
+    return files.headroom != nil
+  }
+
+  /// The most descriptors that the machine lets a process have.
+  private static var ceiling: Int {
+    var own: rlimit = rlimit()
+    getrlimit(Int32(RLIMIT_NOFILE.rawValue), &own)
+    return Int(clamping: own.rlim_max)
+  }
+
   private static func note(
     _ result: Int, of thread: pid_t, writingTo target: Int32?, in kernel: SimulatedKernel
   ) {
@@ -67,13 +90,9 @@ struct LimitWatch {
 
   /// Nil if the scenario has set the limit, or the program has lowered its own.
   private static func lackOfDescriptors(of thread: pid_t, on host: Host) -> LimitHit? {
-    var (own, theirs): (rlimit, rlimit) = (rlimit(), rlimit())
-    getrlimit(Int32(RLIMIT_NOFILE.rawValue), &own)
-    _ = withUnsafeMutablePointer(to: &theirs) {
-      RealCall.resourceLimit(Int(thread), Int(RLIMIT_NOFILE.rawValue), 0, Int(bitPattern: $0))
-    }
-    let (wanted, ceiling): (Int, Int) = (host.limits[.descriptors], Int(clamping: own.rlim_max))
-    guard !host.limits.isIntended(.descriptors), theirs.rlim_cur >= min(wanted, ceiling) else {
+    let theirs: Int = DescriptorLimit.realLimit(of: thread)
+    let (wanted, ceiling): (Int, Int) = (host.limits[.descriptors], Self.ceiling)
+    guard !host.limits.isIntended(.descriptors), theirs >= min(wanted, ceiling) else {
       return nil
     }
     return LimitHit(limit: .descriptors, ceiling: ceiling <= wanted ? ceiling : nil)

@@ -32,6 +32,11 @@ struct SandboxDenial: Sendable {
     for name in row.calls.split(whereSeparator: \.isWhitespace) { table[name] = row.denial }
   }
 
+  /// The calls after which a path may mean something else to a process than it did.
+  private static let rearrangers: Set<String> = [
+    "mount", "umount2", "pivot_root", "move_mount", "mount_setattr", "setns", "chroot",
+  ]
+
   private let capability: Credentials.Capability?
   private let errors: [Int32]
 
@@ -66,6 +71,7 @@ struct SandboxDenial: Sendable {
   }
 
   func watch(_ treatment: Treatment, of call: CallContext, as name: String) -> Treatment {
+    if Self.rearrangers.contains(name) { call.kernel.view.folders.abandon() }
     if let capability, !UserCalls(call).credentials.can(capability) { return treatment }
     if case .execute = treatment { return watch(.rewrite(), of: call, as: name) }
     guard case .rewrite(let other, let arguments, let finish) = treatment else { return treatment }

@@ -62,6 +62,8 @@ final class TracedThread {
     /// The thread's registers before the supervisor replaced its system call or the arguments; nil if it replaced
     /// nothing.
     let original: Registers?
+    /// Whether the thread makes its own call with its own arguments, so that only another result needs to be written.
+    var isOwnCall: Bool = false
     let finish: (Int) -> Int
   }
 
@@ -143,7 +145,9 @@ final class TracedThread {
     switch treatment {
     case .execute: return
     case .rewrite(let call, let arguments, let finish):
-      sequel = Sequel(original: registers, finish: finish)
+      let isOwnCall: Bool = call == nil && arguments.isEmpty
+      sequel = Sequel(original: registers, isOwnCall: isOwnCall, finish: finish)
+      if isOwnCall { return }
       registers.call = call?.number ?? registers.call
       for (index, value) in arguments { registers[index] = value }
     case .answer(let result): (registers.call, registers.result) = (-1, result)
@@ -187,7 +191,7 @@ final class TracedThread {
     registers = sequel.original ?? registers
     registers.result = result
     if result == Sequel.again { registers.repeatCall() }
-    transferRegisters(.setRegisters)
+    if !sequel.isOwnCall || result != real { transferRegisters(.setRegisters) }
   }
 
   @discardableResult

@@ -14,6 +14,9 @@ final class DescriptorTable {
   private(set) var all: SortedMap<Int32, any OpenFile> = SortedMap()
   /// Whether the table has ever held a timerfd or signalfd; if not, the costly search for those is skipped.
   private(set) var hasReadableFiles: Bool = false
+  /// How many more descriptors can surely be made within the node's limit; `LimitWatch` keeps it, and makes it nil
+  /// once the table has been nearly full.
+  var headroom: Int? = 0
   let inFlight: FilesInFlight
 
   init(inFlight: FilesInFlight) {
@@ -24,6 +27,7 @@ final class DescriptorTable {
   func unshared() -> DescriptorTable {
     let copy: DescriptorTable = DescriptorTable(inFlight: inFlight)
     copy.all = all
+    copy.headroom = headroom
     copy.hasReadableFiles = hasReadableFiles
     return copy
   }

@@ -6,15 +6,15 @@ import OrreryPlatform
 /// The file system as the processes of a real server see it, in their mount namespace.
 final class FileView {
   private let root: Descriptor?
-  private let layout: NodeLayout
+  let folders: KnownFolders
 
   convenience init(of process: pid_t, layout: NodeLayout) {
     self.init(root: "/proc/\(process)/root", layout: layout)
   }
 
   init(root path: String, layout: NodeLayout) {
-    self.layout = layout
     root = Descriptor.open(path, flags: Linux.pathOnly)
+    folders = KnownFolders(below: root, layout: layout)
   }
 
   /// Makes a thread's path absolute, starting from a directory's descriptor or else from its working directory.

@@ -11,15 +11,26 @@ final class Location {
   struct File {
     let status: stat
     let location: Location
+    /// What `isMadeByRun` has found, if `settleOrigin` was called.
+    private var origin: Bool?
+
+    init(status: stat, location: Location) {
+      self.status = status
+      self.location = location
+    }
 
     /// Whether Orrery or a program has created or changed the file in this run.
     ///
     /// A system service's folder that Orrery presents as owned by the node's user (see `OwnerMark`) counts as made by
     /// the run.
     var isMadeByRun: Bool {
+      if let origin { return origin }
       if !status.isRegular, let mark = OwnerMark(of: status) { return mark == .node }
       return status.st_nlink == 0 || location.isOfRun(status)
     }
+
+    /// Has `isMadeByRun`, which takes system calls, keep its present answer.
+    mutating func settleOrigin() { origin = isMadeByRun }
   }
 
   /// The path as the program gave it; nil if its memory cannot be read, and empty if the call names only a descriptor.
@@ -38,7 +49,7 @@ final class Location {
     self.call = call
     if let text {
       call.kernel.host?.inputs?.note(text, from: descriptor, follows: follows, in: call)
-      call.kernel.host?.sightings?.note(text, from: descriptor, follows: follows, in: call)
+      call.kernel.host?.sightings?.note(self, in: call)
     }
   }
 
@@ -48,10 +59,15 @@ final class Location {
   private(set) lazy var whole: String = call.kernel.view.whole(
     text ?? "", in: descriptor, for: call.thread)
 
+  /// What an absolute path named when that was first asked; nil if `KnownFolders` cannot tell.
+  private(set) lazy var lookup: KnownFolders.Lookup? = text.flatMap(call.kernel.view.folders.lookUp)
+    .flatMap { follows && $0.isLink ? nil : $0 }
+
   /// The absolute path without symbolic links, `.` and `..`; nil if a link such as `/proc/PID/fd/3` leads to a pipe or
   /// a file without a name.
   private(set) lazy var resolved: String? = text.flatMap {
-    $0.isEmpty ? whole : call.kernel.view.resolve(whole, follows: follows, in: call)
+    $0.isEmpty
+      ? whole : lookup?.resolved ?? call.kernel.view.resolve(whole, follows: follows, in: call)
   }
 
   /// How the path resolves within the simulated `/proc` and `/sys`; nil if it cannot lead there.

@@ -11,7 +11,7 @@ import Synchronization
 final class BytecodeStore {
   private static let mostKeptBytes: Int = 64 << 20
   private static let kept: Mutex<(code: [String: [UInt8]], size: Int)> = Mutex(([:], 0))
-  private static let interpreters: Mutex<[String: String]> = Mutex([:])
+  private static let interpreters: Mutex<[FileIdentity: String]> = Mutex([:])
   private static let script: UInt64 = checksum(
     of: Array(String(cString: orrery_compiler_script()).utf8))
 
@@ -79,7 +79,7 @@ final class BytecodeStore {
       path.dropFirst(FileTree.folder(of: path).count).hasPrefix("/python"),
       let file = Location(path, follows: true, in: call).file, !file.isMadeByRun
     else { return nil }
-    let identity: String = "\(FileIdentity(file.status))"
+    let identity: FileIdentity = FileIdentity(file.status)
     if let known = interpreters.withLock({ $0[identity] }) { return known }
     let libraries: [String] = ProcessFile("maps", of: call.thread.identifier)
       .mappings(onlyShared: false)

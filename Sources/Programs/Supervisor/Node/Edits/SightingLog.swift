@@ -44,10 +44,11 @@ final class SightingLog {
   }
 
   /// Logs a system call's path, which may be relative to a descriptor; call it before the kernel executes that call.
-  func note(_ text: String, from descriptor: Int32, follows: Bool, in call: CallContext) {
+  func note(_ location: Location, in call: CallContext) {
     // The paths of a listing's entries are Orrery's own, and not the program's.
-    guard !text.isEmpty, call.name != "getdents64" else { return }
-    let path: String = call.kernel.view.whole(text, in: descriptor, for: call.thread)
+    guard let text = location.text, !text.isEmpty, call.name != "getdents64" else { return }
+    let path: String = call.kernel.view.whole(text, in: location.descriptor, for: call.thread)
+    let follows: Bool = location.follows
     let lookup: Lookup = Lookup(path: path, follows: follows, isRead: Self.isReading(call))
     if Self.renamingCalls.contains(call.name) {
       forgetLookups()
@@ -55,6 +56,8 @@ final class SightingLog {
       return
     }
     latest = lookup
+    // A path that is its own resolution passes no link.
+    if location.lookup?.resolved == path { return add(path, isRead: lookup.isRead, on: call.host) }
     note(path, follows: follows, isRead: lookup.isRead, in: call)
   }
 

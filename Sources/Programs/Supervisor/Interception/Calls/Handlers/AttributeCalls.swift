@@ -112,9 +112,9 @@ extension AttributeCalls {
   /// `part` names the attribute, such as "mode". Only files on the simulated disk are journaled.
   private func journaling(_ part: String, of path: Location, by treat: () -> Treatment) -> Treatment
   {
-    guard let status = path.file?.status, let (disk, file) = host.journaled(status) else {
-      return treat()
-    }
+    guard let status = path.file?.status else { return treat() }
+    defer { if status.isDirectory { kernel.view.folders.forget(path) } }
+    guard let (disk, file) = host.journaled(status) else { return treat() }
     let change: DiskChange = disk.beginChange(
       of: part, in: file, withMode: Int(status.st_mode))
     return treat().onSuccess(change.finish)

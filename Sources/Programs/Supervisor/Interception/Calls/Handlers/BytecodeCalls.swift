@@ -52,7 +52,10 @@ struct BytecodeCalls: ServerCallHandler {
   /// `address` is where the path string lies in the program's memory.
   func open(_ path: Location, at address: Int, flags: Int32) -> Treatment? {
     guard let text = path.text else { return nil }
-    if text.hasSuffix(".py"), let real = kernel.view.resolve(path.whole, follows: true, in: call) {
+    if text.hasSuffix(".py"),
+      let real = path.follows
+        ? path.resolved : kernel.view.resolve(path.whole, follows: true, in: call)
+    {
       kernel.bytecode.hooks.search(fileAt: real, in: kernel.view)
     }
     guard let name = Name(text) else { return nil }

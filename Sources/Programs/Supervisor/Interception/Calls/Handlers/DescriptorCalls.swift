@@ -34,8 +34,16 @@ struct DescriptorCalls: CallHandler {
       ?? executeChange()
   }
 
-  func duplicate(_ old: Int32, as new: Int32) -> Treatment {
+  func duplicate(_ old: Int32, as new: Int32, flags: Int32 = 0) -> Treatment {
     guard process.files[old] != nil || process.files[new] != nil else { return executeRelease() }
+    // A call that cannot fail is spared the stop at its end; pytest makes several for each test.
+    if old != new, flags & ~O_CLOEXEC == 0,
+      process.files[old] != nil || (try? process.copy(of: old)) != nil,
+      (0..<DescriptorLimit.realLimit(of: thread.identifier)).contains(Int(new))
+    {
+      process.files[new] = process.files[old]
+      return executeRelease()
+    }
     // One that fails leaves the file at the new number open.
     return .rewrite { result in
       if result >= 0 { process.files[new] = process.files[old] }

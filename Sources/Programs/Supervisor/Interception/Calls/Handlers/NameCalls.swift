@@ -48,7 +48,8 @@ struct NameCalls: ServerCallHandler {
   }
 
   func remove(_ path: Location) -> Treatment {
-    change(path, failingInProc: EACCES) {
+    defer { kernel.view.folders.forget(path) }
+    return change(path, failingInProc: EACCES) {
       BytecodeCalls(call).clearIfOnlyHidden(path)
       let removal: Treatment =
         path.diskEntry.map { .recording($0.disk.beginRemoval(of: $0.name)) }
@@ -61,6 +62,7 @@ struct NameCalls: ServerCallHandler {
 
   func rename(_ source: Location, to target: Location, flags: Int32 = 0) -> Treatment {
     guard [0, Linux.noReplace, Linux.exchange].contains(flags) else { return .failure(EINVAL) }
+    defer { [source, target].forEach(kernel.view.folders.forget) }
     return change(source, failingInProc: EACCES) {
       host.credentialFiles.note(source, in: call)
       host.usedFiles.note(source, named: target)

@@ -46,7 +46,10 @@ struct OpenCalls: CallHandler {
     } atTerminal: {
       TerminalCalls(call).open($0, flags: flags)
     } otherwise: {
-      let existing: stat? = isDirectory ? nil : path.file?.status
+      let existing: stat? =
+        if isDirectory { nil } else if let known = path.lookup { known.status } else {
+          path.file?.status
+        }
       // These flags leave a pipe as it is.
       let opensNothing: Bool =
         flags & Linux.pathOnly != 0 || flags & (O_CREAT | O_EXCL) == O_CREAT | O_EXCL

@@ -7,11 +7,13 @@ import OrreryPlatform
 struct StatusCalls: ServerCallHandler {
   private static let blockSize: Int = 4_096
   private static let nfsMagic: Int = 0x6969
+  /// The flag `AT_EMPTY_PATH`, with which a call without a path describes its descriptor.
+  static let emptyPath: Int32 = 0x1000
 
   let call: CallContext
 
   /// Handles `stat` and its variants, replacing the real inode number, owner and times by virtual ones.
-  func describe(_ path: Location, into status: Pointer<stat>) -> Treatment {
+  func describe(_ path: Location, into status: Pointer<stat>, flags: Int32 = 0) -> Treatment {
     let give = { (facts: stat) -> Treatment in
       status.isNull ? .failure(EFAULT) : answer(0, writing: facts, to: status)
     }
@@ -28,11 +30,26 @@ struct StatusCalls: ServerCallHandler {
     } atTerminal: {
       give(TerminalCalls(call).status(of: $0))
     } otherwise: {
-      Treatment.execute.onSuccess { _ in
-        if let real = thread.read(status) { thread.write(disguised(real, at: path), to: status) }
-        WrittenFileCalls(call).noteLook(at: path)
-      }
+      describeAtOnce(path, into: status, flags: flags)
+        ?? Treatment.execute.onSuccess { _ in
+          if let real = thread.read(status) { thread.write(disguised(real, at: path), to: status) }
+          WrittenFileCalls(call).noteLook(at: path)
+        }
     }
+  }
+
+  /// Answers a `stat` from the supervisor's own, which spares the stop at the call's end; nil if the two could differ.
+  private func describeAtOnce(_ path: Location, into status: Pointer<stat>, flags: Int32)
+    -> Treatment?
+  {
+    guard flags & ~(AT_SYMLINK_NOFOLLOW | Self.emptyPath) == 0, thread.call?.usesVolume != true
+    else { return nil }
+    if let lookup = path.lookup, lookup.status == nil { return .failure(ENOENT) }
+    let real: stat? =
+      path.isDescriptor && flags & Self.emptyPath != 0 ? path.file?.status : path.lookup?.status
+    guard let real, thread.write(disguised(real, at: path), to: status) else { return nil }
+    WrittenFileCalls(call).noteLook(at: path)
+    return .answer(0)
   }
 
   private func disguised(_ real: stat, at path: Location) -> stat {
@@ -40,7 +57,8 @@ struct StatusCalls: ServerCallHandler {
     let journaled: (disk: NodeDisk, file: DataFile)? = host.journaled(real)
     let mount: VolumeMount? = journaled.flatMap { host.mount(of: $0.disk) }
     let calls = AttributeCalls(call)
-    let target: Location.File = Location.File(status: real, location: path)
+    var target: Location.File = Location.File(status: real, location: path)
+    if file == nil { target.settleOrigin() }
     let attributes: FileAttributes = calls.attributes(of: target)
     let owner: FileAttributes.Owner = calls.owner(of: target, known: attributes.owner)
     status.st_atim = FileAttributes.parts(of: attributes.accessed)

@@ -42,7 +42,7 @@ extension CallTable {
         all: .simulated { DescriptorCalls($0).duplicate($0[0], as: $0[1]) }),
       SystemCall(
         "dup3", [.descriptor, .descriptor, .bits], probe: "copies_of_descriptors",
-        all: .simulated { DescriptorCalls($0).duplicate($0[0], as: $0[1]) }),
+        all: .simulated { DescriptorCalls($0).duplicate($0[0], as: $0[1], flags: $0[2]) }),
       SystemCall(
         "fcntl", [.descriptor, .int, .bits], probe: "copies_of_descriptors",
         all: .partial(.immediate) {

@@ -17,12 +17,13 @@ extension CallTable {
       SystemCall(
         "fstat", [.descriptor, .status], probe: "file_status",
         servers: .partial(.immediate) {
-          StatusCalls($0).describe($0.location(of: $0[0]), into: $0[1])
+          StatusCalls($0).describe(
+            $0.location(of: $0[0]), into: $0[1], flags: StatusCalls.emptyPath)
         }, note: statusNote),
       SystemCall(
         "newfstatat", [.descriptor, .path, .status, .bits], probe: "file_status",
         servers: .partial(.immediate) {
-          StatusCalls($0).describe($0.pathAt(0, flags: $0[3]), into: $0[2])
+          StatusCalls($0).describe($0.pathAt(0, flags: $0[3]), into: $0[2], flags: $0[3])
         },
         note: statusNote),
       SystemCall(
