@@ -77,6 +77,7 @@ struct SuitePlanTests {
     ("uv run -m pytest", true), ("python manage.py test", true), ("env A=1 go test", true),
     ("npx mocha", true), ("mocha -- a.js", false), ("cargo test", false), ("make test", false),
     ("ruby -Itest a_test.rb", true), ("ruby a_test.rb -n test_x", false), ("jest", false),
+    ("bundle exec rake test", true),
   ])
   func someRunnersSelect(command: String, expected: Bool) {
     #expect(SuitePlan.canSelect(in: words(command)) == expected)

@@ -15,7 +15,7 @@ package struct CapturedStall: Sendable {
   /// Returns where the thread was stalled, such as "in `deposit` (bank.c:14)".
   ///
   /// It is a closure because finding that means reading the program's executable.
-  package let place: @Sendable () -> String
+  package var place: @Sendable () -> String
   /// When it began by its node's clock; a rerun that records no events has no time in `moment`.
   package var start: NanosecondCount = 0
   /// Whether all threads of the node were stalled, and not only one.

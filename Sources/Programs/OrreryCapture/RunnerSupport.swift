@@ -32,13 +32,17 @@ package final class RunnerSupport: Sendable {
     package let programs: [String]
     /// The names of the scripts for which it is meant; empty for all.
     package let scripts: [String]
+    /// An option of the interpreter with which alone it is meant.
+    package let mode: String?
     /// The path of the file on the node.
     package let path: String
     package let argument: String
 
     package init(
-      _ path: String, after option: String, for programs: [String], running scripts: [String] = []
+      _ path: String, after option: String, for programs: [String], running scripts: [String] = [],
+      under mode: String? = nil
     ) {
+      self.mode = mode
       (self.programs, self.scripts, self.path, argument) = (programs, scripts, path, option + path)
     }
   }

@@ -1,3 +1,4 @@
+import OrreryBase
 import ProtocolKit
 import Text
 
@@ -5,7 +6,11 @@ import Text
 ///
 /// These runners shuffle before they filter, so the selected tests keep their relative order.
 enum NameFilter {
-  case jest, minitest
+  case jest
+  /// Minitest or test-unit, which the same commands start.
+  case minitest
+  /// Rake, behind which only the hook selects.
+  case rake
 
   /// The filter of a command without wrappers; nil if its runner has none, or the user's own would be replaced.
   init?(for inner: [String]) {
@@ -15,6 +20,8 @@ enum NameFilter {
     } else if Minitest.mayBeStarted(by: inner) {
       guard !inner.hasOption(["-n", "--name", "-i", "--include", "-e", "--"]) else { return nil }
       self = .minitest
+    } else if inner.first?.fileName == "rake" {
+      self = .rake
     } else {
       return nil
     }
@@ -22,10 +29,17 @@ enum NameFilter {
 
   /// The words that select some tests with all their namesakes; none for no tests.
   func words(selecting tests: [TestName]) -> [String] {
-    guard !tests.isEmpty else { return [] }
+    guard !tests.isEmpty, self != .rake else { return [] }
     let names: [String] = tests.flatMap { [$0.name, $0.unnumberedName].compactMap(\.self) }
+      .flatMap { self == .minitest ? [$0] + Self.methods(ofTestUnit: $0) : [$0] }
     let pattern: String = "^(\(names.map(pattern(of:)).joined(separator: "|")))$"
     return self == .jest ? ["--testNamePattern=" + pattern] : ["-n", "/\(pattern)/"]
+  }
+
+  /// test-unit matches the `test_adds` of `test_adds(CartTest)`, and both parts may have brackets of their own.
+  private static func methods(ofTestUnit name: String) -> [String] {
+    guard name.hasPrefix("test") else { return [] }
+    return name.indices.filter { name[$0] == "(" }.map { String(name[..<$0]) }
   }
 
   /// A name that the log has clipped matches any ending.

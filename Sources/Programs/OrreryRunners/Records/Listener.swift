@@ -46,6 +46,10 @@ package struct Listener: Sendable {
       const send = globalThis[Symbol.for("orrery")] || ((line) => write("\#(mark)" + line));
       const say = (...fields) => send(fields.map(clean).join("\t") + "\n");
       const words = { test: "began", pass: "passed", fail: "failed", retry: "retried", pending: "skipped" };
+      const suites = Object.keys(require.cache).find((path) => /mocha.lib.suite\.c?js$/.test(path));
+      const Suite = Runner && suites && require.cache[suites].exports;
+      const startWatch = Suite && globalThis[Symbol.for("orrery.watch")];
+      const watch = startWatch ? startWatch(Suite.Suite || Suite) : () => {};
       let main, title, isOpen, number = 0;
 
       function report(event, test, error) {
@@ -53,6 +57,7 @@ package struct Listener: Sendable {
         // A test can still fail after it has passed, by calling done() again.
         if (name !== title || !(isOpen || event === "fail")) number += 1;
         [title, isOpen] = [name, event === "test" || event === "retry"];
+        watch(event, test);
         const length = test.duration * 1000;
         if (event === "pass") return say(words[event], number, "", name, "", "", "", length);
         if (!error) return say(words[event], number, "", name);
@@ -170,6 +175,7 @@ package struct Listener: Sendable {
 
         def say(*fields)
           line = fields.map { |field| field.to_s.b[/.*/].tr("\t", " ") }.join("\t")
+          $orrery_watch&.call(line) if defined?($orrery_watch)
           return $orrery_hook.call(line) if defined?($orrery_hook)
           STDOUT.flush unless STDOUT.closed?
           @out.write("\#(mark)#{line}\n")

@@ -34,7 +34,8 @@ enum RunnerHooks {
     """#
 
   static let ruby: String = #"""
-    # Makes RSpec load the listener, unless its command does, and follows the reporters of Minitest.
+    # Makes RSpec load the listener, unless its command does, and follows Minitest and test-unit.
+    watch = nil # Only a simulated run sets it.
     open = lambda do |runner|
       file = File.open("\#(channel)", "ab")
       head = "\x1e#{runner}\t#{Process.pid}\t"
@@ -44,7 +45,9 @@ enum RunnerHooks {
     rspec = Module.new do
       define_method(:configure) do |config|
         super(config).tap do
-          next if defined?($orrery_listens) || ENV["\#(nested)"]
+          next if ENV["\#(nested)"]
+          $orrery_watch ||= watch&.call
+          next if defined?($orrery_listens)
           $orrery_hook = open.call("RSpec")
           load "\#(SuitePlan.folder)/listener.rb"
         end
@@ -54,7 +57,29 @@ enum RunnerHooks {
     main = send = nil
     attempts, classes = {}, {}
     laps = File.exist?(path = "\#(SuitePlan.folder)/laps") ? File.read(path).to_i : 1
-    say = ->(*fields) { send.call(fields.map { |field| field.to_s.b[0, 8000].tr("\t\n", "  ") }.join("\t")) }
+    say = lambda do |*fields|
+      line = fields.map { |field| field.to_s.b[0, 8000].tr("\t\n", "  ") }.join("\t")
+      ($orrery_watch ||= watch&.call)&.call(line)
+      send.call(line)
+    end
+
+    place_of = lambda do |klass, name|
+      place = klass.is_a?(Class) && klass.method_defined?(name) ? klass.instance_method(name).source_location : nil
+      place && "#{File.expand_path(place[0])}:#{place[1]}"
+    end
+
+    path = "\#(SuitePlan.folder)/selection"
+    wanted = File.exist?(path) && File.read(path, encoding: "UTF-8").split("\n").group_by { |line| line[/\t(.*)/, 1] }
+    is_wanted = lambda do |full_name|
+      name = full_name.dup.force_encoding("UTF-8").scrub.tr("\t\n", "  ").strip
+      wanted.key?(name.size > \#(TestNames.longestName) ? name[0, \#(TestNames.longestName)] + "..." : name)
+    end
+
+    # Minitest has shuffled the methods by then, so the selected ones keep their order.
+    selection = Module.new do
+      define_method(:runnable_methods) { super().select { |test| !main || is_wanted.call("#{name}##{test}") } }
+    end
+
     minitest = Module.new do
       define_method(:start) do
         unless main || ENV["\#(nested)"]
@@ -67,9 +92,8 @@ enum RunnerHooks {
       define_method(:prerecord) do |klass, name|
         super(klass, name)
         next unless equal?(main)
-        place = klass.is_a?(Class) && klass.method_defined?(name) ? klass.instance_method(name).source_location : nil
         attempts["#{klass.name}##{name}"], classes["#{klass.name}##{name}"] = [], klass
-        say.call("began", 1, "", "#{klass.name}##{name}", place && "#{File.expand_path(place[0])}:#{place[1]}")
+        say.call("began", 1, "", "#{klass.name}##{name}", place_of.call(klass, name))
       end
 
       define_method(:record) do |result|
@@ -108,12 +132,58 @@ enum RunnerHooks {
       ruby2_keywords(:initialize) if respond_to?(:ruby2_keywords, true)
     end
 
-    patches = { "RSpec::Core::ConfigurationOptions" => rspec, "Minitest::CompositeReporter" => minitest }
+    prune = lambda do |suite|
+      suite.tests.select! { |test| Test::Unit::TestSuite === test ? prune.call(test) : is_wanted.call(test.name) }
+      !suite.tests.empty?
+    end
+
+    # A test may have several faults, of which the gravest counts. One outside a test is that of its class.
+    conclude = lambda do |name, all, seconds|
+      fault = all.find { |one| Test::Unit::Failure === one || Test::Unit::Error === one }
+      skip = all.find { |one| !(Test::Unit::Notification === one) }
+      lines = (fault || skip) ? (fault || skip).message.to_s.scrub.lines.map(&:strip) : []
+      kind = fault && (Test::Unit::Error === fault ? fault.exception.class : Test::Unit::AssertionFailedError)
+      word = fault ? "failed" : skip ? "skipped" : "passed"
+      place = fault && Array(fault.location).first
+      say.call(word, 1, "", name, place, lines.first, kind, (seconds.to_f * 1e6).round, lines.drop(1).join(" "))
+    end
+
+    test_unit = Module.new do
+      define_method(:run) do |*arguments|
+        next super(*arguments) if main || ENV["\#(nested)"]
+        main, send, ENV["\#(nested)"] = self, open.call("\#(TestUnit.name)"), "1"
+        prune.call(@suite) if wanted && Test::Unit::TestSuite === @suite
+        running, faults = nil, []
+        add_listener(Test::Unit::TestCase::STARTED_OBJECT) do |test|
+          running, faults = test, []
+          say.call("began", 1, "", test.name, place_of.call(test.class, test.method_name))
+        end
+        add_listener(Test::Unit::TestResult::FAULT) do |fault|
+          running ? faults << fault : fault.critical? && conclude.call(fault.test_name, [fault], 0)
+        end
+        add_listener(Test::Unit::TestCase::FINISHED_OBJECT) do |test|
+          conclude.call(test.name, faults, test.elapsed_time)
+          running = nil
+        end
+        say.call("started", 0)
+        super(*arguments).tap do
+          conclude.call(running.name, faults, 0) if running # --stop-on-failure leaves a test at once.
+          say.call("ended", 0, *(running ? ["\#(Listener.stop)"] : []))
+          main = ENV["\#(nested)"] = nil # Minitest may follow.
+        end
+      end
+    end
+
+    patches = {
+      "RSpec::Core::ConfigurationOptions" => rspec, "Minitest::CompositeReporter" => minitest,
+      "Test::Unit::UI::TestRunnerMediator" => test_unit,
+    }
     name_of = Module.instance_method(:name)
     TracePoint.new(:end) do |point|
       name = name_of.bind(point.self).call
       point.self.prepend(patches.delete(name)) if patches.key?(name)
       point.self.include(instances) if name == "Minitest::Test"
+      point.self.singleton_class.prepend(selection) if name == "Minitest::Test" && wanted
     end.enable
 
     """#
@@ -131,13 +201,17 @@ extension RunnerSupport {
   package static let all: RunnerSupport = RunnerSupport(
     reader: LiveOutput(),
     files: [
-      ("hook.cjs", RunnerHooks.node), ("hook.rb", RunnerHooks.ruby), ("hook.sh", RunnerHooks.bash),
+      ("hook.cjs", RunnerHooks.node + LineHooks.mocha), ("lines.cjs", LineHooks.nodeTest),
+      ("hook.rb", RunnerHooks.ruby + LineHooks.ruby), ("hook.sh", RunnerHooks.bash),
       ("listener.cjs", Listener.mocha.text), ("listener.rb", Listener.rspec.text),
     ],
     hooks: [
       Hook(
         SuitePlan.folder + "/hook.cjs", after: "--require=", for: ["node", "nodejs"],
         running: RunnerHooks.scriptsOfMocha),
+      Hook(
+        SuitePlan.folder + "/lines.cjs", after: "--require=", for: ["node", "nodejs"],
+        under: "--test"),
       Hook(SuitePlan.folder + "/hook.rb", after: "-r", for: ["ruby"]),
       Hook(SuitePlan.folder + "/hook.sh", after: "", for: ["bash"], running: ["bats-exec-test"]),
     ])

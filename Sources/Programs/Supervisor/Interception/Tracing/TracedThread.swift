@@ -83,6 +83,8 @@ final class TracedThread {
   var call: Call?
   /// What the thread last had to wait for; a thread that is runnable again may still be in a futex's queue.
   var wait: Wait = .nothing
+  /// How often the thread has had to wait.
+  private(set) var waits: Int = 0
   var isRunnable: Bool = true
   /// Whether a signal was sent to the thread or its process since the thread last ran.
   var mayHaveSignal: Bool = false
@@ -135,6 +137,7 @@ final class TracedThread {
     assert(call != nil, "a thread is held only in a trapped call")
     (self.wait, isRunnable) = (wait, false)
     call?.hasWaited = true
+    waits += 1
     preemption.noteWait()
   }
 

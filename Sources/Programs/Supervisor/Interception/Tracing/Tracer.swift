@@ -202,6 +202,11 @@ final class Tracer {
     let row: SystemCall = CallTable.row(of: thread.registers.call)
     row.unrestored?.note(by: CallContext(thread: thread, kernel: kernel))
     guard !calls.isNative(row, for: thread) else { return goOn(thread, after: .goesOn) }
+    // A note takes no time and is no scheduling point.
+    if let length = kernel.takeLineNote(of: thread) {
+      thread.apply(.answer(length))
+      return goOn(thread, after: .goesOn)
+    }
     let (call, context) = (TracedThread.Call(row: row), CallContext(thread: thread, kernel: kernel))
     thread.call = call
     guard !kernel.stallsAtHook(thread) else { return false }

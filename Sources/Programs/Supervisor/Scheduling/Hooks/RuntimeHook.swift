@@ -21,6 +21,8 @@ struct RuntimeHook {
     "-Xshare:on", "-Xshare:dump", "SharedArchive", "-XX:ArchiveClassesAtExit", "-XX:AOT",
     "-Djava.system.class.loader", "--limit-modules", "-minimal", jar,
   ]
+  /// The options with which Node.js would refuse to read a hook.
+  private static let sandboxes: [String] = ["--permission", "--experimental-permission"]
   /// The bytes of a new process's stack that are reserved for the variable or argument that loads the hook.
   ///
   /// The size is fixed so that the text's length does not move the stack.
@@ -46,18 +48,25 @@ struct RuntimeHook {
     let name: String = program.fileName
     let stem: String = String(name.prefix(while: \.isLetter))
     let isVersioned: Bool = name.dropFirst(stem.count).allSatisfy { $0.isNumber || $0 == "." }
-    runnerHook = hooks.first { isVersioned && $0.programs.contains(stem) }
-    guard runnerHook != nil || ["java", "python"].contains(name) || name.hasPrefix("python3") else {
+    let known: [RunnerSupport.Hook] = hooks.filter { isVersioned && $0.programs.contains(stem) }
+    guard !known.isEmpty || ["java", "python"].contains(name) || name.hasPrefix("python3") else {
       return nil
     }
     (self.thread, self.program, isJava) = (thread, program, name == "java")
-    arguments = stack.lists[1...stack.lists[0]].map { thread.string(at: Pointer($0)) ?? "" }
+    let arguments: [String] = stack.lists[1...stack.lists[0]].map {
+      thread.string(at: Pointer($0)) ?? ""
+    }
+    self.arguments = arguments
     variables = stack.lists[(arguments.count + 2)...].dropLast().map {
       thread.string(at: Pointer($0))
     }
     // After `--` a hook has started the script itself.
     let script: String = arguments.dropFirst().first { !$0.hasPrefix("-") || $0 == "--" } ?? ""
-    guard runnerHook.map({ $0.scripts.isEmpty || $0.scripts.contains(script.fileName) }) ?? true,
+    runnerHook = known.first {
+      ($0.scripts.isEmpty || $0.scripts.contains(script.fileName))
+        && $0.mode.map(arguments.contains) != false
+    }
+    guard known.isEmpty || runnerHook != nil && !arguments.contains(where: Self.sandboxes.contains),
       !variables.contains(Self.refusal), exists(runnerHook?.path ?? Self.jar)
     else { return nil }
   }

@@ -32,6 +32,7 @@ final class NodeStalls {
   /// When the last stall that was granted is over.
   private(set) var lastEnd: ProgramInstant = .distantPast
   var search: SiteSearch
+  var lines: StallLines = StallLines()
   private var policy: StallPolicy
   private var slowness: Slowness?
   /// The thread that was last delayed before a time slice, and how many slices other threads have had since.
@@ -249,6 +250,7 @@ final class NodeStalls {
       (stall.start, stall.test) = (kernel.clock.now.raw, tests?.window.test)
       (stall.isOfNode, stall.isTick, stall.isInFunction) = (isOfNode, isTick, site != nil)
       capture.stalls.append(stall)
+      lines.noteStall(of: actor.thread, in: kernel)
     }
     return length
   }

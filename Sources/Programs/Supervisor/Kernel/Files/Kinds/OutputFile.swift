@@ -17,6 +17,7 @@ final class OutputFile: OpenFile {
   /// and stderr.
   private let stream: Int
   var isSeekable: Bool { false }
+  var isOfAssertions: Bool { stream == 2 }
 
   init(_ copy: Descriptor, stream: Int) {
     self.copy = copy
