@@ -478,7 +478,8 @@ let testTargets: [(name: String, dependencies: [String])] = [
   (
     "OrrerySuitesTests",
     [
-      "Determinism", "Exploration", "OrreryRunners", "OrreryServers", "OrrerySuites", "ProtocolKit",
+      "Determinism", "Exploration", "OrreryCapture", "OrreryRunners", "OrreryServers",
+      "OrrerySuites", "ProtocolKit",
       "Scenarios", "Supervisor", "Text",
     ]
   ),

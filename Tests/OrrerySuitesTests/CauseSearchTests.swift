@@ -11,23 +11,26 @@ struct CauseSearchTests {
 
   /// Checks the cause of every suite whose campaign has failed, which must be a good part of them.
   private func expect(
-    of plant: (UInt64) -> FakeSuite.Plant, atLeast least: Int = 300,
+    of plant: (UInt64) -> FakeSuite.Plant, atLeast least: Int = 300, medianReruns: Int = .max,
     undecided: @escaping (ChangedRun) -> Bool = { _ in false },
     _ isRight: (_ cause: FailureCause, _ seed: UInt64, _ reruns: Int) -> Bool,
     sourceLocation: SourceLocation = #_sourceLocation
   ) {
-    var searches: Int = 0
+    var costs: [Int] = []
     for seed in Self.seeds {
       let suite: FakeSuite = FakeSuite(plant(seed), seed: seed)
       suite.isUndecided = undecided
       guard let (cause, reruns) = suite.search() else { continue }
-      searches += 1
+      costs.append(suite.batches.count)
       guard isRight(cause, seed, reruns) else {
         Issue.record("seed \(seed), \(reruns) reruns: \(cause)", sourceLocation: sourceLocation)
         return
       }
     }
-    #expect(searches >= least, sourceLocation: sourceLocation)
+    #expect(costs.count >= least, sourceLocation: sourceLocation)
+    let median: Int = costs.sorted().dropFirst(costs.count / 2).first ?? 0
+    #expect(median <= medianReruns, sourceLocation: sourceLocation)
+    print("MEDIAN", sourceLocation.line, median, costs.max() ?? 0, costs.count)
   }
 
   private static func variation(of seed: UInt64) -> Variation {
@@ -44,19 +47,50 @@ struct CauseSearchTests {
   }
 
   @Test func `a variation is named alone, in few reruns`() {
-    expect(of: { .variation(Self.variation(of: $0)) }) { cause, seed, reruns in
+    expect(of: { .variation(Self.variation(of: $0)) }, medianReruns: 5) { cause, seed, reruns in
       cause.kinds == [Self.variation(of: seed).rawValue] && !cause.isBeyondTolerance && reruns <= 16
     }
   }
 
   @Test func `the test that breaks a later one is named`() {
-    expect(of: { .polluter(Int(1 + $0 % 15)) }) { cause, seed, _ in
+    expect(of: { .polluter(Int(1 + $0 % 15)) }, medianReruns: 6) { cause, seed, _ in
       cause.kinds == ["order"] && cause.text == "it runs after t\(1 + seed % 15)"
     }
   }
 
+  @Test func `the earlier test that is missing is named`() {
+    expect(of: { .setup(Int(1 + $0 % 15)) }, medianReruns: 8) { cause, seed, _ in
+      cause.text == "it runs before t\(1 + seed % 15), which it depends on"
+    }
+  }
+
+  @Test func `the parallel test is named, and no innocent one`() {
+    let causes: [(cause: FailureCause, rival: String)] = Self.seeds.compactMap { seed in
+      FakeSuite(.rival(Int(1 + seed % 14)), seed: seed).search().map {
+        ($0.cause, "t\(1 + seed % 14)")
+      }
+    }
+    #expect(causes.allSatisfy { [nil, $0.rival].contains($0.cause.test) })
+    let named: Int = causes.count { $0.cause.kinds == [FailureCause.rivalKind] }
+    #expect(causes.count >= 300 && named * 10 >= causes.count * 9)
+  }
+
+  @Test func `a cause is told after the first failing run`() {
+    // Seed 1 is calm, and seed 4 the first in another time zone.
+    #expect(FakeSuite(.variation(.timeZone), seed: 0).campaign().runsBeforeCause == 4)
+  }
+
+  @Test(arguments: [3, 8])
+  func `failures that share a cause cost two more reruns in all`(victims: Int) {
+    let suites: [FakeSuite] = (0..<2).map { _ in FakeSuite(.variation(.timeZone), seed: 0) }
+    suites[1].victims = victims
+    let (one, many) = (suites[0].campaign(), suites[1].campaign())
+    #expect(many.causes.count == victims && many.reruns == one.reruns + 2)
+    #expect(many.causes.values.allSatisfy { $0.kinds == ["time-zone"] && $0.runName != nil })
+  }
+
   @Test func `a stall is named with its place and its shortest round length`() {
-    expect(of: { _ in .stall(.milliseconds(10)) }) { cause, _, _ in
+    expect(of: { _ in .stall(.milliseconds(10)) }, medianReruns: 5) { cause, _, _ in
       cause.text == "a stall of 10 ms at place 5" && !cause.isBeyondTolerance
     }
   }

@@ -20,8 +20,10 @@ package struct CapturedStall: Sendable {
   package var start: NanosecondCount = 0
   /// Whether all threads of the node were stalled, and not only one.
   package var isOfNode: Bool = false
-  /// Whether `place` names a function of the program.
-  package var isInFunction: Bool = false
+  /// The function of the program that `place` names, if any.
+  package var function: String?
+  /// The first place in the user's code that the thread then came to, if it was stalled outside of that code.
+  package var nextPlace: (@Sendable () -> String)?
   /// The name of the test that had last begun, if its runner announces tests.
   package var test: String?
   /// Whether it also made the wall clock pass a full second.

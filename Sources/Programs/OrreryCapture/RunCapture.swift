@@ -66,6 +66,8 @@ package final class RunCapture: @unchecked Sendable {
   package var timedCalls: Int = 0
   package var volumes: CapturedVolumes = CapturedVolumes()
   package var stalls: [CapturedStall] = []
+  /// Empty unless the scenario has variations.
+  package var actors: [CapturedActor] = []
   package var waits: [CapturedWaits] = []
   /// The drivers that were judged to hang, each with the start of the operation that it never answered.
   package var hangs: [(node: Int, since: NanosecondCount)] = []

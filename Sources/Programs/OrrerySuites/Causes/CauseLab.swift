@@ -29,8 +29,8 @@ package enum SuiteFaults: Sendable {
 package final class CauseLab {
   let reruns: Reruns
   let draws: MachineDraws
-  /// The number of runs that the campaign has made.
-  let runs: Int
+  /// The number of runs that the campaign has made so far.
+  var runs: Int
   let command: any SuiteCommand
   /// The tests that have been found to break a later one, which often break others too.
   var polluters: [TestName] = []
@@ -46,6 +46,19 @@ package final class CauseLab {
     var run: ChangedRun = ChangedRun(seed: seed, choice: draws.variations.choice)
     run.choice.varied = machine(of: run).drawn.map(\.variation)
     return run
+  }
+
+  /// Takes in the report of a run of the campaign, which saves a search that rerun.
+  package func offer(_ report: RerunReport, of seed: UInt64) {
+    reruns.offer(report, of: run(of: seed))
+  }
+
+  /// The run of a seed with only those of some variations that it draws, and without a focus.
+  func run(of seed: UInt64, within allowed: [Variation]) -> ChangedRun {
+    var run: ChangedRun = ChangedRun(seed: seed, choice: draws.variations.choice)
+    run.choice.varied.removeAll { $0 == .focus || !allowed.contains($0) }
+    run.choice.varied = machine(of: run).drawn.map(\.variation)
+    return run.with { _ in }
   }
 
   func machine(of run: ChangedRun) -> VariedMachine { draws.machine(of: run.seed, by: run.choice) }

@@ -23,7 +23,7 @@ extension CauseSearch {
       return nil
     }
     if attempt({ $0.choice.tests = [test.selector] }) { return causeOfFailureAlone(test) }
-    let (whole, all): (ChangedRun, [TestName]) = (trial, Self.units(in: report))
+    let (whole, all): (ChangedRun, [TestName]) = (trial, report.units)
     let after = { (others: [TestName]) -> ChangedRun in
       whole.with { $0.choice.tests = (others + [test]).map(\.selector) }
     }
@@ -38,9 +38,77 @@ extension CauseSearch {
     let polluters: [TestName] = fewest(of: suspects, mayBeNone: false, in: after)
     guard !lab.reruns.isExhausted else { return nil }
     if lacksAnswer(to: after([])) { isInDoubt = true }
-    lab.polluters += polluters.filter { !lab.polluters.contains($0) }
+    return cause(after: polluters, of: test)
+  }
+
+  private mutating func cause(after earlier: [TestName], of test: TestName) -> FailureCause {
+    polluters = earlier
+    lab.polluters += earlier.filter { !lab.polluters.contains($0) }
     return described(
-      "it runs after " + Self.list(polluters), dependingOn: polluters, natively: polluters + [test])
+      "it runs after " + Self.list(earlier), dependingOn: earlier, natively: earlier + [test])
+  }
+
+  /// The hypothesis that the culprit is one of the tests that came earlier only in the failing run.
+  ///
+  /// `alone` is a run of the test alone that does not show the failure.
+  mutating func causeInEarlierTest(ifAloneIs alone: ChangedRun) -> FailureCause? {
+    guard let test = failure.unit, canSelect, let report = lab.reruns.report(of: trial),
+      let own = lab.reruns.report(of: alone)
+    else { return nil }
+    let (whole, earlier): (ChangedRun, [TestName]) = (trial, report.units.prefix { $0 != test })
+    let after = { (others: [TestName]) -> ChangedRun in
+      whole.with {
+        $0.choice.varied.removeAll { $0 != .order }
+        ($0.choice.stalls, $0.choice.allowsOverload) = ([], true)
+        $0.choice.tests = (others + [test]).map(\.selector)
+      }
+    }
+    // A test that fails alone in another way needs some of the earlier ones, and may lack another.
+    let needsOthers: Bool = own.answer(about: failure) == .otherFailure
+    let harmless: Set<TestName> = Set(passing.flatMap { $0.tests(before: test) ?? [] })
+    let new: [TestName] = earlier.filter { needsOthers || !harmless.contains($0) }
+    guard report.units.contains(test), !new.isEmpty else { return nil }
+    // Under stalls the order is only one explanation, which is cheaper to refute than to halve.
+    let hasStalls: Bool = own.stalls.contains { !$0.isTick && $0.length >= StallLengths.shortest }
+    let known: [TestName] = new.filter(lab.polluters.contains)
+    if hasStalls, known.isEmpty, !attempt(anyOf: [after(new)]) { return nil }
+    let suspects: [Suspect<TestName>] =
+      known.map { ($0, Double(new.count)) } + new.filter { !known.contains($0) }.map { ($0, 1) }
+    guard let (polluter, _) = culprit(among: suspects, in: after), shows(after([])) == false else {
+      return nil
+    }
+    need = .noStalls
+    if needsOthers, let cause = causeInMissingTest(beside: [polluter]) { return cause }
+    return cause(after: [polluter], of: test)
+  }
+
+  /// The hypothesis that the test needs one of those that came earlier only in a passing run.
+  ///
+  /// The trial has no stalls, and fails with the test and only the earlier ones that are `kept`.
+  mutating func causeInMissingTest(beside kept: [TestName] = []) -> FailureCause? {
+    guard let test = failure.unit, trial.choice.tests.contains(test.selector),
+      failing.allSatisfy({ $0.choice.varied.contains(where: \.changesEarlierTests) }),
+      let model = passing.first(where: { $0.tests(before: test)?.isEmpty == false }),
+      let present = lab.reruns.report(of: failing[0])?.units.prefix(while: { $0 != test })
+    else { return nil }
+    let ordered: ChangedRun = lab.run(of: model.seed, within: [.order])
+    guard lab.command.canSelect(under: lab.machine(of: ordered).suite.order) else { return nil }
+    let after = { (others: [TestName]) -> ChangedRun in
+      ordered.with {
+        ($0.choice.stalls, $0.choice.tests) = ([], (kept + others + [test]).map(\.selector))
+      }
+    }
+    let hadRun: Set<TestName> = Set(present)
+    let missing: [TestName] = (model.tests(before: test) ?? []).filter { !hadRun.contains($0) }
+    // What a test needs is most often set up just before it.
+    let suspects: [Suspect<TestName>] = zip(missing.reversed(), 1...).map { ($0, 1 / Double($1)) }
+    guard let (needed, hasControl) = culprit(among: suspects, failing: false, in: after),
+      hasControl || shows(after([])) == true
+    else { return nil }
+    need = .noStalls
+    return described(
+      "it runs before \(needed.name), which it depends on", dependingOn: [needed],
+      natively: kept + [test])
   }
 
   /// As `causeInOrder`, for a failure in the usual order that the order of `passing` mends.
@@ -76,7 +144,7 @@ extension CauseSearch {
       $0.choice.varied.removeAll(where: \.changesEarlierTests)
       $0.choice.tests = lab.draws.variations.choice.tests
     }
-    let earlier: [TestName] = Self.units(in: lab.reruns.report(of: usual) ?? .undecided)
+    let earlier: [TestName] = (lab.reruns.report(of: usual)?.units ?? [])
       .prefix { $0 != test }
     let after = { (others: [TestName]) -> ChangedRun in
       usual.with { $0.choice.tests = (others + [test]).map(\.selector) }
@@ -105,12 +173,6 @@ extension CauseSearch {
     cause.test = others.count == 1 ? others[0].name : nil
     cause.nativeCommand = nativeCommand(running: tests)
     return cause
-  }
-
-  /// The tests that can be selected, each once, in the order of a run.
-  private static func units(in report: RerunReport) -> [TestName] {
-    var seen: Set<TestName> = []
-    return report.tests.map(\.name.selectable).filter { seen.insert($0).inserted }
   }
 
   private static func list(_ tests: [TestName]) -> String {

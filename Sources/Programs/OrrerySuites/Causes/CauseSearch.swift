@@ -7,6 +7,9 @@ import Supervisor
 
 /// Finds what one failure needs, by repeating a failing run with ever less of what its seed has drawn.
 ///
+/// It first tries the hypotheses that a comparison of failing and passing runs suggests, which take a few reruns. The
+/// later passes assume nothing, and take dozens.
+///
 /// The search is a list of passes over `trial`, which always shows the failure. A pass makes it smaller, or ends the
 /// search with a cause. It need not watch the budget: a refused rerun is undecided, and so changes nothing.
 ///
@@ -17,7 +20,7 @@ struct CauseSearch {
   private typealias Pass = @Sendable (inout CauseSearch) -> FailureCause?
 
   private static let passes: [Pass] = [
-    { $0.causeInFaults() }, { $0.reduceToCommonVariations() }, { $0.dropAllStalls() },
+    { $0.causeInFaults() }, { $0.causeByHypothesis() }, { $0.dropAllStalls() },
     { $0.reduceVariations() }, { $0.reduceStalls() }, { $0.resampleIfInDoubt() },
     { $0.causeOnUsualMachine() }, { $0.causeInChangedOrder() },
   ]
@@ -26,6 +29,8 @@ struct CauseSearch {
   ///
   /// If it is, all of those seeds pass in one search of twenty.
   private static let expectedFailures: Int = 3
+  /// A failure's rate is taken over at least so many runs, since a search begins as soon as one has failed.
+  private static let leastRunsOfRate: Int = 4
   /// The most such seeds, for a rare failure.
   private static let mostResamples: Int = 24
   /// The variations in the order in which they are left out; of two that are each enough, the later one stays.
@@ -36,22 +41,19 @@ struct CauseSearch {
   ]
 
   /// What the passes have learned that the failure needs.
-  enum Need {
-    case open, faults
-    /// Some of the variations that all failing runs have, and no stall.
-    case commonVariations
-    case noStalls, stalls
-  }
+  enum Need { case open, faults, noStalls, stalls }
 
   let failure: SuiteFailure
   let lab: CauseLab
   /// The runs of the campaign that show the failure.
   let failing: [ChangedRun]
-  /// The seeds of the campaign's runs that do not show it.
-  private let passing: [UInt64]
+  /// The runs of the campaign in which the test has passed.
+  let passing: [ObservedRun]
   /// The smallest run so far that shows the failure.
   var trial: ChangedRun
-  private(set) var need: Need = .open
+  var need: Need = .open
+  /// The earlier tests that the failure was found to need.
+  var polluters: [TestName] = []
   /// Whether something has stayed in the run only because a rerun without it was undecided.
   var isInDoubt: Bool = false
   /// False if the search has given up leaving out stalls.
@@ -64,12 +66,14 @@ struct CauseSearch {
   private var resamples: Int
 
   init(
-    for failure: SuiteFailure, failingIn failing: [ChangedRun], passingIn passing: [UInt64],
+    for failure: SuiteFailure, failingIn failing: [ChangedRun], passingIn passing: [ObservedRun],
     in lab: CauseLab
   ) {
     (self.failure, self.failing, self.passing, self.lab) = (failure, failing, passing, lab)
     trial = failing[0]
-    resamples = min(Self.mostResamples, Self.expectedFailures * lab.runs / failure.count)
+    resamples = min(
+      Self.mostResamples,
+      Self.expectedFailures * max(lab.runs, Self.leastRunsOfRate) / failure.count)
   }
 
   mutating func run() -> FailureCause {
@@ -100,7 +104,7 @@ struct CauseSearch {
   }
 
   /// Makes the run quick to replay, and says what the search has shown.
-  private mutating func conclude() -> FailureCause {
+  mutating func conclude() -> FailureCause {
     checkWhetherClockOnlySeeds()
     selectTest()
     attempt { $0.choice.varied.removeAll { $0 == .focus } }
@@ -134,7 +138,7 @@ extension CauseSearch {
   }
 
   /// Goes on with the first of some runs that shows the failure; returns whether there is one.
-  private mutating func attempt(anyOf runs: [ChangedRun]) -> Bool {
+  mutating func attempt(anyOf runs: [ChangedRun]) -> Bool {
     guard let found = first(of: runs, failing: true) else { return false }
     trial = found
     return true
@@ -225,30 +229,10 @@ extension CauseSearch {
   var needsChance: Bool { trial.choice.varied.contains { $0 == .hashSeeds || $0 == .randomBytes } }
 
   /// The variations that every failing run has had, among which a single cause must be.
-  private var common: [Variation] {
+  var common: [Variation] {
     Variation.allCases.filter { variation in
       failing.allSatisfy { $0.choice.varied.contains(variation) }
     }
-  }
-
-  /// Tries only what all failing runs have in common, which most often is the cause.
-  private mutating func reduceToCommonVariations() -> FailureCause? {
-    let (original, suspects): (CauseSearch, [Variation]) = (
-      self, common.filter { !$0.isRandomSource }
-    )
-    guard failing.count > 1, !suspects.isEmpty,
-      attempt({ ($0.choice.varied, $0.choice.stalls) = (suspects, []) })
-    else { return nil }
-    reduce { _ in true }
-    // With other random numbers, a failure that came by chance is likely to go.
-    var other: ChangedRun = trial
-    other.choice.varied += original.trial.choice.varied.filter(\.isRandomSource)
-    if !trial.choice.varied.isEmpty, shows(other) != false {
-      need = .commonVariations
-    } else {
-      self = original
-    }
-    return nil
   }
 
   private mutating func dropAllStalls() -> FailureCause? {
@@ -281,7 +265,6 @@ extension CauseSearch {
 
   /// Looks for a seed in which chance is enough, if all else that the run needs may only have moved its numbers.
   private mutating func resampleIfInDoubt() -> FailureCause? {
-    guard need != .commonVariations else { return nil }
     let varied: [Variation] = trial.choice.varied
     let hasStalls: Bool = trial.choice.stalls?.isEmpty == false
     // A generator may be seeded from the clock's seconds.
@@ -300,8 +283,9 @@ extension CauseSearch {
 
   /// Tries other seeds with only some variations and no stalls, once; returns whether one of them fails.
   @discardableResult
-  private mutating func resample(_ sources: [Variation]) -> Bool {
-    guard !sources.isEmpty, case let count = exchange(&resamples, with: 0), count > 0 else {
+  mutating func resample(_ sources: [Variation], atMost most: Int = .max) -> Bool {
+    guard !sources.isEmpty, case let count = min(most, exchange(&resamples, with: 0)), count > 0
+    else {
       return false
     }
     let tests: [String] =
@@ -429,8 +413,8 @@ extension CauseSearch {
     if reduction.isFinished, !reduction.isMinimal { isInDoubt = true }
   }
 
-  /// Bisects for the shortest round length with which the stalls still bring the failure about.
-  private mutating func shortenStalls() {
+  /// Bisects for the shortest of a few round lengths with which the stalls still bring the failure about.
+  mutating func shortenStalls() {
     let all: [RerunReport.Stall] = stalls
     let total: Nanoseconds = StallLengths.heldTime(by: all)
     guard !all.contains(where: \.isTick), total > .zero else { return }
@@ -459,7 +443,7 @@ extension FixedStall {
 /// Tells a failure that depends on the time from one whose random numbers are only seeded from the clock.
 extension CauseSearch {
   /// A shift of the clocks that no deadline notices, and that gives a generator seeded from them other numbers.
-  private static let nudge: Nanoseconds = .microseconds(1)
+  static let nudge: Nanoseconds = .microseconds(1)
   /// A failure in more than one run of so many gets a second nudge, since other numbers may well fail too.
   private static let frequentOneIn: Int = 8
   /// From this second of a minute on, a failure that goes with a later clock may be about the change of the minute.
@@ -516,7 +500,7 @@ extension CauseSearch {
     return common.contains(.hashSeeds) && shows(other) == false
   }
 
-  private func passes(ifClockIsAhead offset: Nanoseconds) -> Bool {
+  func passes(ifClockIsAhead offset: Nanoseconds) -> Bool {
     var nudged: ChangedRun = trial
     nudged.choice.clockOffset = offset
     return shows(nudged) == false && shows(trial) == true
@@ -551,7 +535,7 @@ extension CauseSearch {
   private mutating func causeOnUsualMachine() -> FailureCause? {
     guard isOnUsualMachine else { return nil }
     guard !isSeededFromClock else { return seedingFromClock }
-    let passes: [ChangedRun] = passing.map(lab.run)
+    let passes: [ChangedRun] = passing.map { lab.run(of: $0.seed) }
     // Anything may mend a race by chance, so a variation counts only if every passing run has had it.
     let common: [Variation] = Variation.allCases.filter { variation in
       !variation.isRandomSource && passes.allSatisfy { $0.choice.varied.contains(variation) }

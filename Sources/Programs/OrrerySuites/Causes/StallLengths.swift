@@ -2,17 +2,14 @@ import Determinism
 
 /// Measures stalls, and says which lengths are worth trying.
 enum StallLengths {
-  /// The lengths below a millisecond, where only the order of magnitude tells anything.
-  private static let brief: [Nanoseconds] = [1, 10, 100].map(Nanoseconds.microseconds)
-  /// The round lengths of each decade from a millisecond on, in tenths.
-  private static let steps: [Int64] = [10, 15, 20, 30, 40, 50, 60, 80]
+  /// The lengths to which a stall is shortened. They are few, since halving them costs reruns and tells little.
+  private static let ladder: [Nanoseconds] = [1, 10, 50, 1_000, 10_000].map(
+    Nanoseconds.milliseconds)
+  static var shortest: Nanoseconds { ladder[0] }
 
   /// The round lengths that are less than a limit, in ascending order, with one more length among them.
   static func round(below limit: Nanoseconds, including extra: Nanoseconds) -> [Nanoseconds] {
-    let decades: [Nanoseconds] = Array(
-      sequence(first: .milliseconds(1)) { $0 * 10 < limit ? $0 * 10 : nil })
-    let all: [Nanoseconds] = brief + decades.flatMap { decade in steps.map { decade * $0 / 10 } }
-    return (all.filter { $0 != extra } + [extra]).filter { $0 > .zero && $0 < limit }.sorted()
+    (ladder.filter { $0 != extra } + [extra]).filter { $0 > .zero && $0 < limit }.sorted()
   }
 
   /// For how long some thread was held; stalls that overlap count once.

@@ -4,9 +4,9 @@ package import ProtocolKit
 
 /// One way in which a suite fails, as the search for its cause knows it.
 package struct SuiteFailure: Sendable {
-  let signature: String
+  package let signature: String
   /// The number of the campaign's runs that show it.
-  let count: Int
+  var count: Int
   /// Nil if the failure is one of the whole command.
   var test: FailedTest?
   /// The first test that was running when the command hung.
@@ -35,4 +35,13 @@ extension SuiteFailure {
 extension FailureCause {
   /// The names of the causes that are no variations.
   package static let (stallKind, faultKind): (String, String) = ("stall", "faults")
+  static let rivalKind: String = "parallel-test"
+}
+
+extension CampaignResult.Group {
+  /// Whether it is a failure of a test that has no cause yet, and that reruns can repeat.
+  package var awaitsCause: Bool {
+    (cause == nil || cause?.isUndecided == true) && example.property == Finding.testProperty
+      && example.replayObstacle == nil
+  }
 }

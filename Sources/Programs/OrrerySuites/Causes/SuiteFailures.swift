@@ -5,6 +5,9 @@ import Supervisor
 /// Follows the runs of a campaign, tells flaky failures from those of load, and gives each flaky one its search.
 ///
 /// A test is flaky only if a run within the tolerance has failed. All else is load, and gets no search.
+///
+/// A search begins as soon as one run has failed a test and another has passed it. What is still open when the runs
+/// have ended is judged then, with all that they have shown.
 package struct SuiteFailures {
   /// What is known about a failure before its cause is searched for.
   package struct Judged {
@@ -19,14 +22,16 @@ package struct SuiteFailures {
     case settled(FailureCause)
   }
 
-  private typealias Found = (cause: FailureCause, stalls: Int)
+  /// Receives causes by the signatures of their failures, as soon as they are found.
+  package typealias Listener = ([(signature: String, cause: FailureCause)]) -> Void
+
+  private typealias Flaky = (failure: SuiteFailure, starts: [ChangedRun])
+  private typealias Found = (cause: FailureCause, stalls: Int, known: KnownCause?)
 
   /// So many failing seeds of each kind are kept for a finding, and so many seeds in all as passing ones.
   private static let (mostSeeds, mostRunsKept): (Int, Int) = (12, 64)
   /// The budget of one search, which is a third more than the longest that public suites have needed.
   static let rerunsPerSearch: Int = 100
-  /// The number of reruns that usually tell whether a failure needs stalls, or which variation.
-  private static let roughReruns: Int = 3
   /// How many other failing seeds are searched for a cause with a single stall.
   private static let seedsForSingleStall: Int = 3
   /// How many overloaded seeds of a failure are run within the tolerance; unless it needs load, the first fails again.
@@ -37,8 +42,18 @@ package struct SuiteFailures {
   private var failing: [String: (usual: [UInt64], overloaded: [UInt64])] = [:]
   /// The signatures that have also shown in unknown seeds, and so cannot be shown to need long stalls.
   private var unaccounted: Set<String> = []
-  /// The decided runs with the lowest seeds, each with its signatures.
-  private var runs: [(seed: UInt64, signatures: Set<String>)] = []
+  /// The first decided runs.
+  private var runs: [ObservedRun] = []
+  /// The names of the tests in those, whose texts they share.
+  private var names: Set<TestName> = []
+  private var runCount: Int = 0
+  /// How many runs have shown each signature.
+  private var counts: [String: Int] = [:]
+  /// The failures whose searches have not begun, in the order in which they came.
+  private var waiting: [SuiteFailure] = []
+  private var known: [KnownCause] = []
+  /// The failures whose causes have several stalls, where another seed may need only one.
+  private var tangled: [(failure: SuiteFailure, found: Found)] = []
 
   package init(drawnBy draws: MachineDraws) { self.draws = draws }
 
@@ -50,19 +65,27 @@ package struct SuiteFailures {
     }
   }
 
-  /// Takes note of a run; the order in which runs are added decides nothing.
-  package mutating func add(_ seed: UInt64, showing signatures: [String], isDecided: Bool) {
-    for signature in signatures { note(seed, of: signature) }
-    guard isDecided else { return }
-    runs.insert((seed, Set(signatures)), at: runs.firstIndex { $0.seed > seed } ?? runs.count)
-    if runs.count > Self.mostRunsKept { runs.removeLast() }
+  /// Takes note of a run; runs must be added in the order of the campaign, whichever has ended first.
+  package mutating func add(_ run: ObservedRun) {
+    runCount += 1
+    for failure in run.failures {
+      if counts[failure.signature] == nil { waiting.append(failure) }
+      counts[failure.signature, default: 0] += 1
+      note(run.seed, of: failure.signature)
+    }
+    guard run.isDecided, runs.count < Self.mostRunsKept else { return }
+    var kept: ObservedRun = run
+    kept.failures = []
+    kept.order = run.order.map { names.insert($0).memberAfterInsert }
+    kept.unpassed = Set(run.unpassed.map { names.insert($0).memberAfterInsert })
+    runs.append(kept)
   }
 
   private mutating func note(_ seed: UInt64, of signature: String) {
     var seeds: (usual: [UInt64], overloaded: [UInt64]) = failing[signature] ?? ([], [])
     let adding = { (others: [UInt64]) in Array(Set(others + [seed]).sorted().prefix(Self.mostSeeds))
     }
-    if draws.round(of: seed).isOverloaded, draws.variations.choice.stalls == nil {
+    if isOverloaded(seed) {
       seeds.overloaded = adding(seeds.overloaded)
     } else {
       seeds.usual = adding(seeds.usual)
@@ -70,10 +93,19 @@ package struct SuiteFailures {
     failing[signature] = seeds
   }
 
-  /// Whether a test has so far failed only in runs whose stalls exceed the tolerance.
-  package func mayBeSensitiveToLoad(_ group: CampaignResult.Group) -> Bool {
-    failing[group.example.signature]?.usual.isEmpty == true
-      && group.example.property == Finding.testProperty
+  /// Whether a test has so far failed only in runs whose stalls exceed the tolerance; `later` were not added yet.
+  package func mayBeSensitiveToLoad(_ group: CampaignResult.Group, with later: [ObservedRun])
+    -> Bool
+  {
+    let signature: String = group.example.signature
+    let seeds: [UInt64] = later.filter { $0.signatures.contains(signature) }
+      .map(\.seed)
+    return (failing[signature].map(\.usual.isEmpty) ?? !seeds.isEmpty)
+      && seeds.allSatisfy(isOverloaded) && group.example.property == Finding.testProperty
+  }
+
+  private func isOverloaded(_ seed: UInt64) -> Bool {
+    draws.round(of: seed).isOverloaded && draws.variations.choice.stalls == nil
   }
 
   /// The failures of tests that have no cause yet, and that some run may be without.
@@ -84,10 +116,7 @@ package struct SuiteFailures {
   {
     result.groups.filter { group in
       let finding: Finding = group.example
-      guard group.cause == nil || group.cause?.isUndecided == true,
-        finding.property == Finding.testProperty, finding.replayObstacle == nil,
-        failing[finding.signature] != nil
-      else { return false }
+      guard group.awaitsCause, failing[finding.signature] != nil else { return false }
       // The tests have passed without faults, however often they fail with them.
       if finding.subject?.test?.verdict != nil { return true }
       let failsWhenCalm: Bool =
@@ -98,6 +127,7 @@ package struct SuiteFailures {
 
   /// Decides which failures are flaky; nil if the reruns for that were cut off.
   package func judge(_ failures: [SuiteFailure], in lab: CauseLab) -> [Judged]? {
+    lab.runs = max(lab.runs, runCount)
     lab.reruns.beginSearch(allowing: .max)
     let judged: [Judged] = failures.map { Judged(failure: $0, standing: standing(of: $0, in: lab)) }
     return lab.reruns.isExhausted ? nil : judged
@@ -138,43 +168,90 @@ package struct SuiteFailures {
     return cause
   }
 
-  /// Finds the causes, in the same order.
-  package func causes(of judged: [Judged], in lab: CauseLab) -> [(
-    signature: String, cause: FailureCause
-  )] {
-    // The first failure gets its whole cause, and then each gets a rough one, in case the time runs out.
-    var allowance: Int = Self.rerunsPerSearch
-    for each in judged {
-      guard case .flaky(let starts) = each.standing else { continue }
-      let reruns: Int = exchange(&allowance, with: Self.roughReruns)
-      _ = search(for: each.failure, from: starts, allowing: reruns, in: lab)
+  /// Searches for the causes of the failures that the runs so far have shown to be flaky, if `isOpen` accepts them.
+  ///
+  /// It tells only causes that later runs cannot overturn.
+  package mutating func explainNewFailures(
+    where isOpen: (_ signature: String) -> Bool, in lab: CauseLab, telling tell: Listener
+  ) {
+    let ripe: [SuiteFailure] = waiting.filter { failure in
+      failing[failure.signature]?.usual.isEmpty == false && runs.contains { $0.passes(failure) }
     }
-    let found: [Found] = judged.map { each in
+    guard !ripe.isEmpty else { return }
+    let signatures: Set<String> = Set(ripe.map(\.signature))
+    waiting.removeAll { signatures.contains($0.signature) }
+    lab.runs = max(lab.runs, runCount)
+    let flaky: [Flaky] = ripe.filter { isOpen($0.signature) }.map { failure in
+      var failure: SuiteFailure = failure
+      failure.count = counts[failure.signature] ?? 1
+      return (failure, usualRuns(of: failure, in: lab))
+    }
+    explain(flaky, isFinal: false, in: lab, telling: tell)
+  }
+
+  /// Gives every judged failure a cause, once the runs have ended.
+  package mutating func explain(_ judged: [Judged], in lab: CauseLab, telling tell: Listener) {
+    var flaky: [Flaky] = []
+    for each in judged {
       switch each.standing {
-      case .flaky(let starts): cause(of: each.failure, from: starts, in: lab)
-      case .settled(let cause): (cause, 0)
+      case .flaky(let starts): flaky.append((each.failure, starts))
+      case .settled(let cause): tell([(each.failure.signature, cause)])
       }
     }
+    explain(flaky, isFinal: true, in: lab, telling: tell)
     // Only the time that is left goes to second tries.
-    return zip(judged, found).map { each, first in
-      let signature: String = each.failure.signature
-      guard case .flaky(let starts) = each.standing else { return (signature, first.cause) }
-      var cause: FailureCause = simplest(after: first, of: each.failure, from: starts, in: lab)
-      if unaccounted.contains(signature) { cause.isBeyondTolerance = false }
-      return (signature, cause)
+    for (failure, first) in exchange(&tangled, with: []) {
+      let cause: FailureCause = simplest(
+        after: first, of: failure, from: usualRuns(of: failure, in: lab), in: lab)
+      if cause != first.cause { tell([(failure.signature, cause)]) }
     }
   }
 
-  private func search(
-    for failure: SuiteFailure, from starts: [ChangedRun],
-    allowing reruns: Int = Self.rerunsPerSearch, in lab: CauseLab
-  ) -> Found {
-    let passing: [UInt64] = runs.filter { !$0.signatures.contains(failure.signature) }.map(\.seed)
-    lab.reruns.beginSearch(allowing: reruns)
+  private func usualRuns(of failure: SuiteFailure, in lab: CauseLab) -> [ChangedRun] {
+    (failing[failure.signature]?.usual ?? []).map(lab.run)
+  }
+
+  /// Tries each known cause on all failures that are left, before the next one gets a search of its own.
+  private mutating func explain(
+    _ flaky: [Flaky], isFinal: Bool, in lab: CauseLab, telling tell: Listener
+  ) {
+    var (left, tried): ([Flaky], Int) = (flaky, 0)
+    while !left.isEmpty {
+      guard tried == known.count else {
+        let searches: [CauseSearch] = left.filter { known[tried].fits($0.starts) }.map {
+          CauseSearch(for: $0.failure, failingIn: $0.starts, passingIn: [], in: lab)
+        }
+        lab.reruns.beginSearch(allowing: Self.rerunsPerSearch)
+        let shared: [String: FailureCause] = known[tried].causes(of: searches, in: lab)
+        let signatures: [String] = left.map(\.failure.signature)
+        tell(signatures.compactMap { signature in shared[signature].map { (signature, $0) } })
+        left.removeAll { shared[$0.failure.signature] != nil }
+        tried += 1
+        continue
+      }
+      let (failure, starts): Flaky = left.removeFirst()
+      var found: Found =
+        isFinal
+        ? cause(of: failure, from: starts, in: lab) : search(for: failure, from: starts, in: lab)
+      let isSure: Bool =
+        !found.cause.kinds.isEmpty && !found.cause.isBeyondTolerance
+        && lab.reruns.shortage != .time
+      guard isFinal || isSure else { continue }
+      if unaccounted.contains(failure.signature) { found.cause.isBeyondTolerance = false }
+      if let cause = found.known { known.append(cause) }
+      if found.stalls > 1 { tangled.append((failure, found)) }
+      tell([(failure.signature, found.cause)])
+    }
+  }
+
+  private func search(for failure: SuiteFailure, from starts: [ChangedRun], in lab: CauseLab)
+    -> Found
+  {
+    lab.reruns.beginSearch(allowing: Self.rerunsPerSearch)
     var search: CauseSearch = CauseSearch(
-      for: failure, failingIn: starts, passingIn: passing, in: lab)
+      for: failure, failingIn: starts, passingIn: runs.filter { $0.passes(failure) }, in: lab)
     let cause: FailureCause = search.run()
-    return (cause, search.stallsInCause)
+    return (cause, search.stallsInCause, KnownCause(cause, foundBy: search))
   }
 
   /// One seed may need long stalls where another needs none, so a test is only sensitive to load if all of them agree.

@@ -26,6 +26,8 @@ package struct RerunReport: Codable, Sendable {
     let status: TestResult.Status
     /// The fault that has hit it, in words.
     var fault: String?
+    /// If it has failed, the tests that ran at the same time, the likeliest culprit first.
+    var rivals: [Rivalry.Rival] = []
   }
 
   /// What a test that can be selected has done in all of its laps.
@@ -66,11 +68,21 @@ package struct RerunReport: Codable, Sendable {
       .filter { known.insert($0.0).inserted }
   }
 
+  /// The tests that can be selected, each once, in the order of the run.
+  var units: [TestName] {
+    var seen: Set<TestName> = []
+    return tests.map(\.name.selectable).filter { seen.insert($0).inserted }
+  }
+
+  func test(of failure: SuiteFailure) -> Test? {
+    let names: [TestName] = failure.names
+    return tests.first { names.contains($0.name) || names.contains($0.id) }
+  }
+
   /// What the run says about a failure; what became of the failed test counts before the verdict of the whole run.
   func answer(about failure: SuiteFailure) -> RerunAnswer {
     if signatures.contains(failure.signature) { return .sameFailure }
-    let names: [TestName] = failure.names
-    let own: Test? = tests.first { names.contains($0.name) || names.contains($0.id) }
+    let (names, own): ([TestName], Test?) = (failure.names, test(of: failure))
     if own?.status == .passed { return .passed }
     if isUndecided || mayHideFailures || own?.status == .undecided { return .undecided }
     guard !signatures.isEmpty else { return .passed }
@@ -97,12 +109,18 @@ extension RerunReport {
     }
   }
 
-  package init(_ outcome: Outcome, stalls captured: [CapturedStall]) {
+  package init(_ outcome: Outcome, capture: RunCapture) {
+    let captured: [CapturedStall] = capture.stalls
     signatures = outcome.findings.map(\.signature)
     isUndecided = outcome.verdict == .unknown
     mayHideFailures = outcome.findings.contains(where: \.mayHideFailures)
     tests = outcome.testResults.inOrderOfLog.map {
       Test(name: $0.logName ?? $0.id, id: $0.id, status: $0.status, fault: $0.fault)
+    }
+    let failed: [Int] = tests.indices.filter { tests[$0].status.isFailure }
+    if !failed.isEmpty, !capture.actors.isEmpty {
+      let rivalry: Rivalry = Rivalry(of: units, among: capture.actors)
+      for index in failed { tests[index].rivals = rivalry.rivals(of: tests[index].name.selectable) }
     }
     stalls = captured.map {
       Stall(
@@ -111,9 +129,16 @@ extension RerunReport {
     }
     let held: [Int] = captured.indices.filter { !captured[$0].isTick }
     guard let index = held.max(by: { captured[$0].length < captured[$1].length }) else { return }
-    let longest: CapturedStall = captured[index]
-    let isPlain: Bool = longest.isOfNode || longest.isInFunction
-    stalls[index].place = (isPlain ? "" : "in \(longest.actor) ") + longest.place()
+    stalls[index].place = captured[index].placeInOwnCode
+  }
+}
+
+extension CapturedStall {
+  /// Where the thread was held, in words that name no function of a test runner or a standard library.
+  fileprivate var placeInOwnCode: String {
+    if isOfNode || function.map(CapturedActor.isOwn) == true { return place() }
+    let held: String = function == nil ? "in \(actor) \(place())" : "in \(actor)"
+    return held + (nextPlace.map { ", before it comes to " + $0() } ?? "")
   }
 }
 

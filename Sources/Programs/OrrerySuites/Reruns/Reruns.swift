@@ -57,6 +57,11 @@ package final class Reruns {
     return index.map { runs[$0] }
   }
 
+  /// Takes in a run that was made for another purpose, as if an idle worker had made it in advance.
+  func offer(_ report: RerunReport, of run: ChangedRun) {
+    if charged[run] == nil { madeInAdvance[run] = report }
+  }
+
   /// Takes the report of one run for that of another, which is known to be the same run.
   func equate(_ run: ChangedRun, with other: ChangedRun) { charged[run] = charged[other] }
 

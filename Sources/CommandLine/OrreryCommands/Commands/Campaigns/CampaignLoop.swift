@@ -34,6 +34,7 @@ struct CampaignLoop {
     self.servers = servers
     standing = recorded ?? CampaignStanding(of: files.map(\.experiment), part: extent.part)
     extent.causes?.resume(from: standing.result)
+    if let causes = extent.causes { servers.onRerun = { causes.add($0, of: $1) } }
     sample = DeterminismSample(every: interval)
     boots = BootTally(files)
     progress = CampaignProgress(context, began: began, extent: extent, from: standing.result)
@@ -58,17 +59,34 @@ struct CampaignLoop {
     results?.save(standing, isOver: extent.causes == nil && isOver)
   }
 
-  /// Finds the causes of the failures, if the campaign is one of `orrery test`, which is over only then.
+  /// Finds the causes that are still missing, if the campaign is one of `orrery test`, which is over only then.
   mutating func findCauses(recordingIn results: ResultsFile?) {
     guard let causes = extent.causes, !servers.edits.hasFound, results?.failure == nil else {
       return
     }
-    let found: [(signature: String, cause: FailureCause)] = causes.find(
-      in: standing.result, of: files[0])
-    // After an edit, the reruns have tested other code.
-    guard found.isEmpty || !servers.edits.check() else { return }
-    for (signature, cause) in found { standing.note(cause, of: signature) }
+    let (result, file): (CampaignResult, ScenarioFile) = (standing.result, files[0])
+    causes.finish(with: result, of: file) { note($0, recordingIn: results) }
     results?.save(standing, isOver: isOver && extent.control == nil)
+  }
+
+  /// Finds the causes of the failures that the latest runs have shown to be flaky.
+  private mutating func findNewCauses(recordingIn results: ResultsFile?) {
+    guard let causes = extent.causes, !servers.edits.hasFound else { return }
+    let (present, file): (CampaignStanding, ScenarioFile) = (standing, files[0])
+    causes.advance(through: present, of: file) { note($0, recordingIn: results) }
+  }
+
+  private mutating func note(
+    _ found: [(signature: String, cause: FailureCause)], recordingIn results: ResultsFile?
+  ) {
+    // After an edit, the reruns have tested other code; after an interrupt, they were refused.
+    guard !found.isEmpty, !Interrupt.isRequested, !servers.edits.check() else { return }
+    for (signature, cause) in found { standing.note(cause, of: signature) }
+    results?.save([], in: standing)
+    let signatures: Set<String> = Set(found.map(\.signature))
+    for group in standing.result.groups where signatures.contains(group.example.signature) {
+      progress.announce(causeOf: group)
+    }
   }
 
   /// Makes the control run of `orrery test`, unless a campaign that this one resumes has made it to its end.
@@ -146,6 +164,7 @@ struct CampaignLoop {
         // Workers that are about to be stopped must not compete with a rerun.
         guard reason == nil else { return true }
         announce(servers.check(&standing))
+        findNewCauses(recordingIn: results)
         announce(makeLaps(isLast: false))
         results?.saveIfDue(standing)
         return false
@@ -191,7 +210,7 @@ struct CampaignLoop {
   ) -> [CampaignResult.Group] {
     let file: ScenarioFile = files[run.scenario]
     if file.realTimeNotice == nil { sample.add(outcome, of: run) }
-    extent.causes?.add(outcome)
+    extent.causes?.add(outcome, of: run)
     extent.laps?.add(outcome)
     extent.control?.add(outcome)
     let new: [CampaignResult.Group] = standing.addFindings(

@@ -106,6 +106,17 @@ struct CampaignProgress {
     write("\(clock) \(state)  \(example.signature) \(subject)  \(run)\n")
   }
 
+  /// Tells the cause of a test's failure as soon as it is found.
+  mutating func announce(causeOf group: CampaignResult.Group) {
+    let example: Finding = group.example
+    guard !context.options.isQuiet, !example.isToldBySubtest, let cause = group.cause,
+      !cause.kinds.isEmpty
+    else { return }
+    StandardError.writeVerbatim(line.clear())
+    let subject: String = Self.test(failingIn: example) ?? example.property
+    write("\(clock) CAUSE  \(example.signature) \(subject): \(PrintableText(cause.text))\n")
+  }
+
   /// Tells a verdict before the rerun that checks it.
   mutating func announce(unchecked finding: Finding) {
     guard !context.options.isQuiet, !finding.isFailedStart else { return }

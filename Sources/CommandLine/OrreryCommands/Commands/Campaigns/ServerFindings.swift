@@ -15,6 +15,8 @@ final class ServerFindings {
 
   /// The campaign's watch for edits of the workspace, after which a rerun says nothing about an earlier run.
   var edits: CampaignEdits = CampaignEdits()
+  /// Receives each rerun when it has been made.
+  var onRerun: (ServerRerun, ScenarioFile) -> Void = { _, _ in }
   private let context: CommandContext
   private var reruns:
     [String: Result<(outcome: Outcome, stories: [String: Story]), CommandFailure>] = [:]
@@ -55,6 +57,7 @@ final class ServerFindings {
       ?? Result { () throws(CommandFailure) in
         let rerun: ServerRerun = try ServerRerun(
           of: seed, in: file, for: context, label: "repeating a failure")
+        onRerun(rerun, file)
         try ServerFiles(context: context, file: file, recording: rerun.recording)
           .keep(seed: seed, hasFailed: reruns.count < Self.mostKept)
         if reruns.count < Self.mostKept {

@@ -17,6 +17,8 @@ struct TestCampaign {
   private static let unlimitedRuns: Int = 1_000_000_000
   /// Without `--runs` or `--for` the runs end after this time, which leaves the rest of a minute to the control run.
   private static let defaultSeconds: TimeInterval = 40
+  /// The searches for causes end by this time.
+  private static let secondsOfCauses: TimeInterval = 52
   /// By this time such a campaign should have ended; until then it may complete its first round of variations.
   private static let secondsInAll: TimeInterval = 55
   /// It has at least this many runs, however slow they are: a calm one, and three that try most variations.
@@ -103,7 +105,9 @@ struct TestCampaign {
     options.limits.runs = nil
     options.printsHeading = false
     options.testReplay = replayCommand
-    options.causes = TestCauses(of: file, jobs: options.jobs, in: context)
+    options.causes = TestCauses(
+      of: file, jobs: options.jobs, endingAt: isDefault ? began + Self.secondsOfCauses : nil,
+      in: context)
     options.control = control
     if seconds != nil,
       MachineDraws(of: file.scenario)?.variations.choice.varied.contains(.laps) == true

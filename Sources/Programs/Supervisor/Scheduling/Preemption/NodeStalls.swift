@@ -43,6 +43,7 @@ final class NodeStalls {
   /// The injected thread delays that are still in progress, each with its index in the run's recording, the ID of the
   /// delayed thread or goroutine, and its end.
   private var open: [(index: Int, actor: UInt64, end: ProgramInstant)] = []
+  private var actors: ActorLog = ActorLog()
 
   init(of node: Int, in plan: HostPlan, seed: UInt64) {
     (self.node, draw) = (node, Self.draw(of: node, from: seed))
@@ -90,6 +91,9 @@ final class NodeStalls {
   {
     guard !kernel.clock.isStopped else { return nil }
     noteRival(actor, in: site.function, of: kernel)
+    if hasVariations, let capture = kernel.host?.capture {
+      actors.note(actor.key, at: site, beside: open.map(\.actor), in: capture)
+    }
     let (count, hitDraw): (UInt64, Draw) = count(actor, at: site.key)
     let slow: Nanoseconds? =
       tests?.stall(atSiteOf: actor, at: kernel.clock.now, by: hitDraw.purpose(4))
@@ -248,20 +252,19 @@ final class NodeStalls {
         location + (source?().map { " (\($0))" } ?? "")
       }
       (stall.start, stall.test) = (kernel.clock.now.raw, tests?.window.test)
-      (stall.isOfNode, stall.isTick, stall.isInFunction) = (isOfNode, isTick, site != nil)
+      (stall.isOfNode, stall.isTick, stall.function) = (isOfNode, isTick, site?.function)
       capture.stalls.append(stall)
       lines.noteStall(of: actor.thread, in: kernel)
+      actors.noteStall(at: capture.stalls.count - 1, of: actor.key, in: capture)
     }
     return length
   }
 
   func noteRival(_ actor: Actor, in function: String, of kernel: SimulatedKernel) {
     guard !open.isEmpty, let capture = kernel.host?.capture else { return }
-    open.removeAll {
-      $0.end <= kernel.clock.now || capture.stalls[$0.index].rivals.count == Self.mostRivals
-    }
+    open.removeAll { $0.end <= kernel.clock.now }
     for (index, held, _) in open
-    where held != actor.key
+    where held != actor.key && capture.stalls[index].rivals.count < Self.mostRivals
       && !capture.stalls[index].rivals.contains(where: { $0.function == function })
     {
       capture.stalls[index].rivals.append((actor.name, function))

@@ -13,6 +13,8 @@ final class RerunWorkers: RerunPool {
   let width: Int
   /// When no further run may begin; nil for never.
   var deadline: Date?
+  /// The number of batches that are made whatever the deadline says.
+  var certainBatches: Int = 0
 
   private let file: ScenarioFile
   private let label: String
@@ -31,9 +33,10 @@ final class RerunWorkers: RerunPool {
   }
 
   func make(_ runs: [ChangedRun]) -> [RerunReport]? {
-    guard !isBroken, !Interrupt.isRequested, deadline.map({ Date() < $0 }) != false else {
-      return nil
-    }
+    guard !isBroken, !Interrupt.isRequested,
+      certainBatches > 0 || deadline.map({ Date() < $0 }) != false
+    else { return nil }
+    certainBatches = max(0, certainBatches - 1)
     defer { count += runs.count }
     do throws(CommandFailure) {
       return try RunProgress.during("\(label), rerun \(count + 1)", of: file, in: context) {
@@ -46,7 +49,7 @@ final class RerunWorkers: RerunPool {
     }
   }
 
-  /// Ends the workers, and waits until they are gone.
+  /// Ends the workers, and waits until they are gone; a later batch starts new ones.
   func finish() {
     if isBroken { pool.stop() } else { members.forEach { pool.dismiss($0) } }
     while !members.isEmpty, !isBroken, let events = try? pool.wait() {
@@ -112,7 +115,7 @@ final class RerunWorkers: RerunPool {
       ? nil
       : experiment.simulation?(run.seed).outcome(
         of: record, without: Array(record.plan.entries.indices))
-    var report: RerunReport = RerunReport(calm ?? record.outcome, stalls: capture.stalls)
+    var report: RerunReport = RerunReport(calm ?? record.outcome, capture: capture)
     if run.choice.laps != nil { report.noteLaps(log.uses, in: record.outcome) }
     return .changedRun(encoded: StableJSON.line(report))
   }
