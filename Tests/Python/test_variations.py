@@ -179,7 +179,7 @@ def suite(lab, program):
     ("uptime", "random-bytes", "seeded from the clock"),
     ("epoch", "random-bytes", "seeded from the clock"),
     ("sleeps45", "stall", "a stall of 50 ms in "),
-    ("punctual35", "stall", "a stall of 30 ms "),
+    ("punctual35", "stall", "a stall of 50 ms "),
     ("quick9", "stall", "a stall of 10 ms between two readings of the clock"),
 ])
 def test_each_kind_is_found_and_named_and_its_command_repeats_it(lab, suite, name, kind, words):
@@ -244,6 +244,12 @@ def test_causes_do_not_depend_on_the_number_of_workers(lab, program):
                for jobs in (1, 3)]
     alone, together = ([(test["cause"], test["replay"]) for test in lab.report(text)["tests"]] for text in outputs)
     assert alone == together and len(alone) == 3
+
+
+def test_a_cause_is_printed_while_the_runs_go_on(lab, program):
+    shutil.copy(program, lab.folder)
+    text = lab.orrery("test --jobs 1 --seed 1 --runs 16 -- ./suite zone", 1, PATH=PATH)
+    assert "T.zone: the time zone is" in text.split("stopped: ")[0] and "finding the causes" not in text
 
 
 def test_tests_with_one_cause_share_a_row_with_a_command_for_the_users_machine(lab, suite):
