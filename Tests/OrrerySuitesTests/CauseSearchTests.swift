@@ -75,6 +75,14 @@ struct CauseSearchTests {
     #expect(causes.count >= 300 && named * 10 >= causes.count * 9)
   }
 
+  @Test func `a failure that every rerun draws anew is put down to the hash seed`() {
+    let causes: [FailureCause] = Self.seeds.compactMap {
+      FakeSuite(.mapOrder, seed: $0).search()?.cause
+    }
+    let named: Int = causes.count { $0.kinds == ["hash-seeds"] }
+    #expect(causes.count >= 300 && named * 100 >= causes.count * 85)
+  }
+
   @Test func `a cause is told after the first failing run`() {
     // Seed 1 is calm, and seed 4 the first in another time zone.
     #expect(FakeSuite(.variation(.timeZone), seed: 0).campaign().runsBeforeCause == 4)

@@ -19,6 +19,8 @@ final class FakeSuite: RerunPool, SuiteCommand {
     case stall(Nanoseconds)
     /// One value in three of a source of randomness fails.
     case chance(Variation)
+    /// One run in three fails, whatever has changed in it.
+    case mapOrder
     /// The victim is the last in the usual order, and fails unless this test runs before it.
     case setup(Int)
     /// The victim fails in one schedule of two, if it has stalls, several processors and this test beside it.
@@ -39,6 +41,7 @@ final class FakeSuite: RerunPool, SuiteCommand {
   let width: Int
   let faults: SuiteFaults = .none
   let hasServers: Bool = false
+  var reseedsAtEveryChange: Bool { if case .mapOrder = plant { true } else { false } }
   /// Which reruns cannot be judged, unless they show the victim's failure.
   var isUndecided: (ChangedRun) -> Bool = { _ in false }
   /// How many more batches there is time for.
@@ -138,6 +141,7 @@ final class FakeSuite: RerunPool, SuiteCommand {
       case .polluter(let other): order.prefix { $0 != 0 }.contains(other)
       case .stall(let length): stalls.contains { $0.key == Self.culprit && $0.length >= length }
       case .chance(let source): run.choice.varied.contains(source) && hash(run.seed, 99) % 3 == 0
+      case .mapOrder: hash(run.seed, Digest(of: Array("\(run)".utf8)).value) % 3 == 0
       case .setup(let other): !order.prefix { $0 != 0 }.contains(other)
       case .rival(let other):
         order.contains(other) && run.choice.varied.contains(.processors) && !stalls.isEmpty

@@ -8,6 +8,8 @@ package protocol SuiteCommand {
   var faults: SuiteFaults { get }
   /// Whether servers run beside the tests.
   var hasServers: Bool { get }
+  /// Whether any change of a run gives its maps another order, as in Go.
+  var reseedsAtEveryChange: Bool { get }
 
   /// Whether the runner can run a selection of its tests in some order.
   func canSelect(under order: RunOrder) -> Bool

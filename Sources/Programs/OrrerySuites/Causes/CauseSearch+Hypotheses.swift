@@ -30,12 +30,13 @@ extension CauseSearch {
   private static let cleared: Double = 0.01
   /// The number of other seeds in which the test runs alone, if it passes alone in the failing one.
   private static let seedsAlone: Int = 4
-  /// The number of other hash seeds that are tried before a stall is blamed whose length does not matter.
-  private static let otherHashSeeds: Int = 3
+  /// The number of hash seeds that are tried first, if every change moves them.
+  private static let hashSeeds: Int = 6
 
   mutating func causeByHypothesis() -> FailureCause? {
     guard lab.command.faults == .none else { return nil }
     let alone: ChangedRun = isolated(trial)
+    if lab.command.reseedsAtEveryChange, let cause = causeInHashSeed(of: alone) { return cause }
     guard let failsAlone = shows(nudged(alone)) else { return nil }
     if failsAlone { return causeWithin(alone) }
     guard alone.choice.tests != trial.choice.tests else { return nil }
@@ -46,6 +47,33 @@ extension CauseSearch {
     let others: [ChangedRun] = otherRuns(Self.seedsAlone, within: Variation.allCases).map(isolated)
     if let other = others.first(where: { shows(nudged($0)) == true }) { return causeWithin(other) }
     return causeInRival()
+  }
+
+  /// Tries hash seeds alone, until one has failed and one has passed.
+  ///
+  /// If every rerun draws anew, halving would end at any suspect by chance. So chance is ruled out before it begins.
+  private mutating func causeInHashSeed(of alone: ChangedRun) -> FailureCause? {
+    guard common.contains(.hashSeeds) else { return nil }
+    let runs: [ChangedRun] = (0..<UInt64(Self.hashSeeds)).map { step in
+      alone.with {
+        ($0.seed, $0.choice.varied, $0.choice.stalls) = (alone.seed &+ step, [.hashSeeds], [])
+      }
+    }
+    guard let shown = first(of: runs, failing: true), first(of: runs, failing: false) != nil else {
+      return nil
+    }
+    (trial, need) = (shown, .noStalls)
+    return conclude()
+  }
+
+  /// The hypothesis that the usual value of a source of randomness is one of those that fail.
+  private mutating func causeInUsualChance() -> FailureCause? {
+    guard let seed = passing.first?.seed else { return nil }
+    let usual: ChangedRun = trial
+    let run = { (kept: [Variation]) in usual.with { ($0.seed, $0.choice.varied) = (seed, kept) } }
+    let sources: [Suspect<Variation>] = Variation.randomSources.filter(common.contains)
+      .map { ($0, $0.weight) }.sorted { $0.weight > $1.weight }
+    return culprit(among: sources, failing: false, in: run).map { cause(mendedBy: run([$0.item])) }
   }
 
   /// A run with only the failed test, if the runner can select that.
@@ -184,7 +212,9 @@ extension CauseSearch {
       guard let failsAnyway = shows(run([])) else { return nil }
       if failsAnyway {
         trial = run([])
-        return causeInMissingTest()
+        if let cause = causeInMissingTest() ?? causeInUsualChance() { return cause }
+        trial = before
+        return nil
       }
     }
     guard case .stall = input else {
@@ -200,12 +230,6 @@ extension CauseSearch {
     }
     need = .stalls
     shortenStalls()
-    // Any stall moves the numbers that Go's runtime draws, and so may seem to cause what only needs a hash seed.
-    if stalls.contains(where: { !$0.isTick && $0.length <= StallLengths.shortest }),
-      resample([.hashSeeds].filter(common.contains), atMost: Self.otherHashSeeds)
-    {
-      need = .noStalls
-    }
     return conclude()
   }
 }

@@ -38,6 +38,12 @@ extension CauseSearch {
     let polluters: [TestName] = fewest(of: suspects, mayBeNone: false, in: after)
     guard !lab.reruns.isExhausted else { return nil }
     if lacksAnswer(to: after([])) { isInDoubt = true }
+    // A test that fails alone in another way needs those tests, and may lack another.
+    if lab.reruns.report(of: after([]))?.answer(about: failure) == .otherFailure,
+      let cause = causeInMissingTest(beside: polluters)
+    {
+      return cause
+    }
     return cause(after: polluters, of: test)
   }
 

@@ -124,7 +124,7 @@ extension CauseSearch {
   }
 
   /// The first of some runs that shows the failure, or that is known not to.
-  private func first(of runs: [ChangedRun], failing: Bool) -> ChangedRun? {
+  func first(of runs: [ChangedRun], failing: Bool) -> ChangedRun? {
     lab.reruns.first(of: runs) { $0.answer(about: failure).showsFailure == failing }
   }
 
@@ -283,9 +283,8 @@ extension CauseSearch {
 
   /// Tries other seeds with only some variations and no stalls, once; returns whether one of them fails.
   @discardableResult
-  mutating func resample(_ sources: [Variation], atMost most: Int = .max) -> Bool {
-    guard !sources.isEmpty, case let count = min(most, exchange(&resamples, with: 0)), count > 0
-    else {
+  private mutating func resample(_ sources: [Variation]) -> Bool {
+    guard !sources.isEmpty, case let count = exchange(&resamples, with: 0), count > 0 else {
       return false
     }
     let tests: [String] =
@@ -540,7 +539,11 @@ extension CauseSearch {
     let common: [Variation] = Variation.allCases.filter { variation in
       !variation.isRandomSource && passes.allSatisfy { $0.choice.varied.contains(variation) }
     }
-    let starts: [ChangedRun] = [common, Variation.randomSources].filter { !$0.isEmpty }.flatMap {
+    // A few runs have much in common by chance.
+    let groups: [[Variation]] =
+      passes.count < Self.passingSeeds
+      ? [Variation.randomSources, common] : [common, Variation.randomSources]
+    let starts: [ChangedRun] = groups.filter { !$0.isEmpty }.flatMap {
       varied in
       passes.prefix(Self.passingSeeds).map { pass in
         pass.with {

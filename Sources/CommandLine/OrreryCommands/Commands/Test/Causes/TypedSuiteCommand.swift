@@ -19,13 +19,17 @@ struct TypedSuiteCommand: SuiteCommand {
     (hasServers, typed) = (arguments[.with] != nil, arguments.words)
   }
 
+  var reseedsAtEveryChange: Bool { isGo }
+  private var isGo: Bool {
+    RunnerCommands.runner(of: typed) == RunnerCommands.runner(of: ["go", "test"])
+  }
+
   func canSelect(under order: RunOrder) -> Bool { TestRunner.canSelect(in: typed, under: order) }
 
   func nativeCommand(running tests: [TestName], with varied: [Variation], of machine: VariedMachine)
     -> String?
   {
     // Go reads the clock without the C library, in which faketime replaces it.
-    let isGo: Bool = RunnerCommands.runner(of: typed) == RunnerCommands.runner(of: ["go", "test"])
     let possible: [Variation] =
       [.order, .timeZone, .processors] + (isGo ? [] : [.date, .timeOfDay])
     guard varied.allSatisfy(possible.contains), !varied.isEmpty || !tests.isEmpty,
