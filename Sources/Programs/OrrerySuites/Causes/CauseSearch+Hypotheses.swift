@@ -203,12 +203,13 @@ extension CauseSearch {
         }
       }
     }
-    guard let (input, hasControl) = culprit(among: held + varied, in: run) else {
+    let found: (item: Input, hasControl: Bool)? = culprit(among: held + varied, in: run)
+    guard found != nil || held.isEmpty && varied.isEmpty else {
       // The later passes begin with the cheapest run that fails.
       if trial == before { _ = attempt(anyOf: [start]) }
       return nil
     }
-    if !hasControl {
+    if found?.hasControl != true {
       guard let failsAnyway = shows(run([])) else { return nil }
       if failsAnyway {
         trial = run([])
@@ -217,6 +218,7 @@ extension CauseSearch {
         return nil
       }
     }
+    guard let input = found?.item else { return nil }
     guard case .stall = input else {
       need = .noStalls
       return conclude()
