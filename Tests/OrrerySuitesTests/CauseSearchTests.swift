@@ -30,7 +30,6 @@ struct CauseSearchTests {
     #expect(costs.count >= least, sourceLocation: sourceLocation)
     let median: Int = costs.sorted().dropFirst(costs.count / 2).first ?? 0
     #expect(median <= medianReruns, sourceLocation: sourceLocation)
-    print("MEDIAN", sourceLocation.line, median, costs.max() ?? 0, costs.count)
   }
 
   private static func variation(of seed: UInt64) -> Variation {
