@@ -14,6 +14,7 @@ private final class FakeLaps: RerunPool, SuiteCommand {
   let width: Int = 1
   let faults: SuiteFaults = .none
   let hasServers: Bool = false
+  let reseedsAtEveryChange: Bool = false
   private(set) var spent: Duration = .zero
   /// Gets the run, the lap's number, and how many laps came before it in its process.
   private let fails: (ChangedRun, Int, Int) -> Bool

@@ -19,7 +19,7 @@ struct RunNameTests {
   }
 
   @Test(arguments: [
-    "", "0x3", "F-71fc", "F-71fcc25b-", "F-71fcc25b-v", "F-71fcc25b-v10000", "F-71fcc25b-v1-v2",
+    "", "0x3", "F-71fc", "F-71fcc25b-", "F-71fcc25b-v", "F-71fcc25b-v20000", "F-71fcc25b-v1-v2",
     "F-71fcc25b-s1_4ms", "F-71fcc25b-v0-s1", "F-71fcc25b-t../../", "F-71fcc25b-f1", "F-71fcc25b-x",
   ])
   func `a damaged name is refused`(text: String) { #expect(RunName(text) == nil) }
