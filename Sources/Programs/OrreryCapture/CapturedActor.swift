@@ -2,7 +2,8 @@
 package struct CapturedActor: Sendable {
   /// The beginnings of the names of the functions of test runners and standard libraries, in Go, Rust and C++.
   private static let foreignNames: [String] = [
-    "testing.", "testing::", "test::", "std::", "core::", "alloc::", "hashbrown::",
+    "testing.", "testing::", "test::", "std::", "core::", "alloc::", "hashbrown::", "gimli::",
+    "addr2line::", "rustc_demangle::",
   ]
 
   /// The first of the user's functions that it ran, each once.

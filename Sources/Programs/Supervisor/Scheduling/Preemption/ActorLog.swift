@@ -29,6 +29,13 @@ struct ActorLog {
         "`\(site.function)`" + (site.source().map { " (\($0))" } ?? "")
       }
     }
+    note(actor, in: site.function, beside: held, in: capture)
+  }
+
+  /// The same for any place in a function of the user's.
+  mutating func note(
+    _ actor: UInt64, in function: String, beside held: [UInt64], in capture: RunCapture
+  ) {
     sightings += 1
     if places[actor] == nil, capture.actors.count < Self.mostActors {
       places[actor] = capture.actors.count
@@ -37,9 +44,9 @@ struct ActorLog {
     guard let place = places[actor] else { return }
     capture.actors[place].span = capture.actors[place].span.lowerBound...sightings
     if capture.actors[place].functions.count < Self.mostFunctions,
-      !capture.actors[place].functions.contains(site.function)
+      !capture.actors[place].functions.contains(function)
     {
-      capture.actors[place].functions.append(site.function)
+      capture.actors[place].functions.append(function)
     }
     for other in held.compactMap({ places[$0] }) where other != place {
       capture.actors[place].rivals.insert(other)

@@ -260,6 +260,17 @@ final class NodeStalls {
     return length
   }
 
+  /// Records the first entry into a function, which tells a test's thread even if no site of that is watched.
+  func noteEntry(
+    of actor: @autoclosure () -> Actor, into function: String, in kernel: SimulatedKernel
+  ) {
+    guard hasVariations, let capture = kernel.host?.capture, CapturedActor.isOwn(function) else {
+      return
+    }
+    let held: [UInt64] = open.filter { $0.end > kernel.clock.now }.map(\.actor)
+    actors.note(actor().key, in: function, beside: held, in: capture)
+  }
+
   func noteRival(_ actor: Actor, in function: String, of kernel: SimulatedKernel) {
     guard !open.isEmpty, let capture = kernel.host?.capture else { return }
     open.removeAll { $0.end <= kernel.clock.now }

@@ -111,7 +111,8 @@ final class SiteWatch {
     guard process.code[index].isWatched, let table = process.code[index].sites else {
       return .passes(keepsBreakpoint: false)
     }
-    if table.entry(at: offset) != nil, stalls.search.reach(offset, of: table) {
+    if let entry = table.entry(at: offset), stalls.search.reach(offset, of: table) {
+      stalls.noteEntry(of: Actor(thread, in: table), into: entry.name, in: kernel)
       arm(table.sites(ofFunctionAt: offset), of: &process.code[index], in: thread, isFirst: true)
     }
     guard let budget = process.code[index].budgets[offset],
