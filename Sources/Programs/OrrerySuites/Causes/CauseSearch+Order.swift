@@ -95,7 +95,7 @@ extension CauseSearch {
     guard let test = failure.unit, trial.choice.tests.contains(test.selector),
       failing.allSatisfy({ $0.choice.varied.contains(where: \.changesEarlierTests) }),
       let model = passing.first(where: { $0.tests(before: test)?.isEmpty == false }),
-      let present = lab.reruns.report(of: failing[0])?.units.prefix(while: { $0 != test })
+      let report = lab.reruns.report(of: failing[0])
     else { return nil }
     let ordered: ChangedRun = lab.run(of: model.seed, within: [.order])
     guard lab.command.canSelect(under: lab.machine(of: ordered).suite.order) else { return nil }
@@ -104,7 +104,10 @@ extension CauseSearch {
         ($0.choice.stalls, $0.choice.tests) = ([], (kept + others + [test]).map(\.selector))
       }
     }
-    let hadRun: Set<TestName> = Set(present)
+    // A test that came too early itself, and failed, has set nothing up.
+    let hadRun: Set<TestName> = Set(report.units.prefix { $0 != test } + kept).subtracting(
+      report.tests.filter { $0.status.isFailure && !kept.contains($0.name.selectable) }.map(
+        \.name.selectable))
     let missing: [TestName] = (model.tests(before: test) ?? []).filter { !hadRun.contains($0) }
     // What a test needs is most often set up just before it.
     let suspects: [Suspect<TestName>] = zip(missing.reversed(), 1...).map { ($0, 1 / Double($1)) }
