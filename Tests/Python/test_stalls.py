@@ -141,8 +141,8 @@ def test_single_steps_leave_no_trap_flag_on_the_stack(lab):
 def test_a_race_that_takes_many_stalls_in_one_seed_is_told_from_one_that_takes_fewer(lab):
     lab.write("go.mod", "module shop")
     lab.write("shop_test.go", SHOP)
-    # The first failing seed of this campaign needs 17 stalls, and a later one two.
-    output = lab.orrery("test -q --json --seed 16 --runs 20 --jobs 1 --date 2027-06-01 -- go test .", 1,
+    # The first failing seeds of this campaign need three stalls or more, and a later one fewer.
+    output = lab.orrery("test -q --json --seed 16 --runs 24 --jobs 1 --date 2027-06-01 -- go test .", 1,
                         PATH="/usr/bin:/bin", GOCACHE=f"{lab.folder.parent}/go-cache")
     [test] = lab.report(output)["tests"]
     assert test["cause"]["text"].startswith(("a stall of", "2 stalls of"))

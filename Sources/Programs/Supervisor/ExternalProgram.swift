@@ -59,6 +59,8 @@ package struct ProgramStep: Sendable {
   package var runtimes: [(name: String, isPreempted: Bool)] = []
   /// The names of the tests during which a stall has begun, as their runner announced them.
   package var stalledTests: [String] = []
+  /// The names of the tests that have just used up their budget of stops.
+  package var stressTests: [String] = []
   /// Whether the program has paused because its first test begins, as `MachineConditions.sharesStart` asks.
   package var hasBegunTests: Bool = false
   /// Whether a test has ended, by the output of a test program.

@@ -83,6 +83,8 @@ package struct Registers: BitwiseCopyable {
   /// The address to which a function returns, provided that the thread is at its first instruction.
   package func returnAddress(reading word: (Int) -> Int?) -> Int? { values[30] }
 
+  package var framePointer: Int { values[29] }
+
   /// The value of a register as an instruction's operand, where 31 is the zero register.
   func value(of number: Int) -> Int { number == 31 ? 0 : values[number] }
 

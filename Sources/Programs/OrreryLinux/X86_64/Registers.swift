@@ -65,6 +65,8 @@ package struct Registers: BitwiseCopyable {
   /// The address to which a function returns, provided that the thread is at its first instruction.
   package func returnAddress(reading word: (Int) -> Int?) -> Int? { word(stack) }
 
+  package var framePointer: Int { rbp }
+
   package var statusFlags: Int { flags & Self.statusMask }
 
   /// The address of the running goroutine's `g` struct, which Go keeps in r14 since version 1.17.

@@ -62,6 +62,7 @@ extension TestClient {
     if let hit = step.limitHit { deadline.note(hit) }
     if step.hasEndedTest { deadline.lastTestEnd = cluster.localTime(now) }
     for name in step.stalledTests { group.stalledTests[name] = true }
+    for name in step.stressTests { group.stressTests[name] = true }
   }
 
   /// A moment after all earlier ones; verdicts rest on their order, so a run without a capture needs them too.

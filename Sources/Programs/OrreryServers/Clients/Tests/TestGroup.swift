@@ -1,4 +1,5 @@
 import Determinism
+import OrreryCapture
 import OrreryRunners
 import OrrerySuites
 import ProtocolKit
@@ -17,6 +18,8 @@ final class TestGroup: ClientGroup {
   var serverUse: ServerUse
   /// The names of the tests during which a stall began.
   var stalledTests: SortedMap<String, Bool> = SortedMap()
+  /// The names of the tests that have used up their budget of stops.
+  var stressTests: SortedMap<String, Bool> = SortedMap()
   private var tests: [any TestClient] = []
 
   init(in cluster: Cluster, making make: (HostedNode, TestGroup) -> (any TestClient)?) {
@@ -40,6 +43,10 @@ final class TestGroup: ClientGroup {
       }
       tests.first?.suite?.judge.annotate(&result)
       return result
+    }
+    for name in stressTests.keys.map(verdicts.secrets.withoutWords.masking) {
+      let text: String = "\(name) is a stress test, so only its beginning can get stalls"
+      caveats.note(Caveat(.unexplored, about: "stress test \(name)", text))
     }
     // A run that has reported no test has not reached the others either.
     if let focus = options.machine?.focus, !results.isEmpty {

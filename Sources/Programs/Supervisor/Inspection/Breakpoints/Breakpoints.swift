@@ -11,11 +11,13 @@ struct Breakpoints {
   private let failpoints: Failpoints
   private let watch: SiteWatch?
   private let hasRareFunctions: Bool
+  /// Whether Go's test programs are watched for rivals, which a run without stalls reports too.
+  private let seeksRivals: Bool
 
   var preempts: Bool { watch != nil }
   private var coverage: CoverageLog? { kernel.instruments.coverage }
 
-  /// Creates the breakpoints of a program; nil if neither preemption, failpoints nor coverage needs any.
+  /// Creates the breakpoints of a program; nil if neither preemption, failpoints, coverage nor a test needs any.
   init?(of kernel: SimulatedKernel, for launch: Launch) {
     guard let host = kernel.host, !launch.isSetup else { return nil }
     let isDriver: Bool = launch.server?.1 == true
@@ -29,8 +31,12 @@ struct Breakpoints {
       host.plan.breakpoints.preempts && !isSteady ? SiteWatch(of: kernel, granting: $0) : nil
     }
     hasRareFunctions = failpoints.hasRareFunctions && !isDriver
-    guard hasOtherUse || hasRareFunctions, !isDriver || failpoints.hasMarks else { return nil }
+    seeksRivals = kernel.stalls?.tests != nil && host.plan.breakpoints.preempts
+    guard concernsAllCode || seeksRivals, !isDriver || failpoints.hasMarks else { return nil }
   }
+
+  /// Whether any program or library may get breakpoints, and not only Go's test programs.
+  var concernsAllCode: Bool { hasOtherUse || hasRareFunctions }
 
   /// Whether breakpoints are needed for preemption, the scenario's named fault injection points or coverage, and so not
   /// only for injecting faults at rarely called functions.
@@ -47,6 +53,7 @@ struct Breakpoints {
   /// Sets breakpoints in the program that a thread has just executed, and in its loader if that is musl's C library.
   func loadProgram(of thread: TracedThread) {
     thread.process.code = []
+    guard concernsAllCode || !thread.process.traits.isTool else { return }
     let folder: String = "/proc/\(thread.identifier)"
     let program: String? = FileTree.link(at: folder + "/exe")
     for part in ProcessFile("maps", of: thread.identifier).mappings(onlyShared: false)
@@ -64,7 +71,10 @@ struct Breakpoints {
     thread.process.code.removeAll { $0.addresses.overlaps(addresses) }
     let withRare: Bool = countsRareFunctions(of: thread)
     let isPreempted: Bool = preempts && !thread.process.traits.isTool
-    guard withRare || isPreempted || failpoints.hasMarks || coverage != nil,
+    let mayHaveTests: Bool =
+      seeksRivals && isProgram && !thread.process.traits.isTool
+      && CodeFile.reading(file) { $0.sectionAddress(named: ".go.buildinfo") != nil } == true
+    guard withRare || isPreempted || mayHaveTests || failpoints.hasMarks || coverage != nil,
       let table = FunctionTable.of(file, isProgram: isProgram)
     else {
       return
@@ -73,12 +83,45 @@ struct Breakpoints {
     let offsets: [Int] = failpoints.offsets(in: table, withRare: withRare)
     let all: [Int] = (offsets + (coverage?.unreached(in: table) ?? [])).sorted()
     code.plant(at: all.compactMap { table.byOffset[$0] }, in: thread)
-    if isPreempted { code.sites = table.sites(in: file) }
+    if isPreempted || mayHaveTests { code.sites = table.sites(in: file) }
+    if mayHaveTests { code.rivals = GoRivals(in: code, of: thread) }
     thread.process.code.append(code)
     thread.process.threadsSeen = 0
   }
 
   func beginTurn(of thread: TracedThread) { watch?.beginTurn(of: thread) }
+
+  /// Looks for the rivals of a test that a thread has just announced, if that is one of Go.
+  func beginTest(by thread: TracedThread, isParallel: Bool) {
+    let process: TracedProcess = thread.process
+    guard let index = process.code.firstIndex(where: { $0.rivals != nil }) else { return }
+    for function in process.code[index].rivals?.beginTest(by: thread, isParallel: isParallel) ?? []
+    {
+      process.code[index].plant(at: function, in: thread)
+    }
+    if process.code[index].rivals?.arePresent == true { noteRivals(inFile: index, of: thread) }
+  }
+
+  private func noteRivals(inFile index: Int, of thread: TracedThread) {
+    kernel.stalls?.tests?.note(.rivals)
+    watch?.wake(inFile: index, by: thread)
+  }
+
+  /// Shows a hit to the file's `GoRivals`, if it has any; returns whether they still need the breakpoint.
+  private func seekRivals(at function: CodeFunction, inFile index: Int, by thread: TracedThread)
+    -> Bool
+  {
+    let process: TracedProcess = thread.process
+    guard let hadRivals = process.code[index].rivals?.arePresent else { return false }
+    let stays: Bool = process.code[index].rivals?.hit(function, by: thread) == true
+    guard !hadRivals, process.code[index].rivals?.arePresent == true else { return stays }
+    // The goroutine that starts the first rival is the test's own, although it has reached no site.
+    if let sites = process.code[index].sites {
+      _ = kernel.stalls?.tests?.window.key(of: Actor(thread, in: sites))
+    }
+    noteRivals(inFile: index, of: thread)
+    return stays
+  }
 
   /// Handles a thread's SIGTRAP at one of the supervisor's breakpoints; nil if the signal is the program's own.
   func hit(by thread: TracedThread, reaper: Reaper) -> Preemptor.Outcome? {
@@ -87,7 +130,7 @@ struct Breakpoints {
     guard let index = process.code.firstIndex(where: { $0.addresses.contains(address) }),
       let function = process.code[index].instruction(at: address)
     else {
-      noteOwnTrap(of: thread)
+      if concernsAllCode || !process.code.isEmpty { noteOwnTrap(of: thread) }
       return nil
     }
     thread.registers.repeatBreakpoint()
@@ -95,22 +138,23 @@ struct Breakpoints {
     // The pending interruption comes first, and then this hit again.
     guard !thread.awaitsInterruption else { return .goesOn }
     // A stall must come before the instruction, which may take a lock; but a mark must count an entry once.
-    var isSite: Bool = false
+    var isWanted: Bool = false
     switch watch?.hit(at: function.offset, inFile: index, by: thread) {
     case .isHeld(let outcome): return outcome
-    case .passes(let keepsBreakpoint): isSite = keepsBreakpoint
+    case .passes(let keepsBreakpoint): isWanted = keepsBreakpoint
     case nil: break
     }
+    if seekRivals(at: function, inFile: index, by: thread) { isWanted = true }
     let code: LoadedCode = process.code[index]
     coverage?.reach(function, of: code.table)
     let (hits, stays) = failpoints.enter(
       function, of: code.table, withRare: countsRareFunctions(of: thread))
     kernel.streams.step.failpoints += hits
-    if !stays, !isSite { remove(from: function, of: code, inParentOf: process) }
+    if !stays, !isWanted { remove(from: function, of: code, inParentOf: process) }
     // A loop around a marked function must let time pass.
     if !hits.isEmpty { thread.chargeWithinTurn(by: kernel.clock, isPolling: false) }
     code.remove(from: function, in: thread)
-    if stays || isSite {
+    if stays || isWanted {
       let unexpected: Reaper.Report? = Stepper.stepping(thread, by: reaper) { $0.stepAtomically() }
       code.plant(at: function, in: thread)
       if let unexpected { return .reports(unexpected) }
@@ -126,7 +170,7 @@ struct Breakpoints {
   ) {
     guard let parent = process.parent,
       let same = parent.code.first(where: { $0.table === code.table && $0.shift == code.shift }),
-      same.budgets[function.offset] == nil, code.isWatched || !same.isWatched,
+      same.budgets[function.offset] == nil, same.rivals == nil, code.isWatched || !same.isWatched,
       let thread = kernel.table.threads.first(where: { $0.process === parent }),
       code.isIntact(at: function, in: thread)
     else { return }

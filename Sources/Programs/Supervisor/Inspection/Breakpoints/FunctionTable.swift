@@ -76,6 +76,18 @@ final class FunctionTable: Sendable {
     isSearched = isOpen && !isRuntime && (isProgram || !own.isEmpty)
   }
 
+  /// The last function of a Go program that begins at or before an offset; Go lists its functions in that order.
+  func goFunction(around offset: Int) -> CodeFunction? {
+    var range: Range<Int> = functions.indices
+    while !range.isEmpty {
+      let middle: Int = range.lowerBound + range.count / 2
+      range =
+        functions[middle].offset <= offset
+        ? middle + 1..<range.upperBound : range.lowerBound..<middle
+    }
+    return functions[..<range.lowerBound].last
+  }
+
   func sites(in file: Descriptor) -> SiteTable? {
     knownSites.withLock { known in
       known = known ?? CodeFile.reading(file) { SiteTable(of: self, in: $0, readFrom: file) }

@@ -4,6 +4,9 @@ import OrreryPlatform
 
 /// An executable or library as one process has loaded it, with the state of its breakpoints; a fork copies both.
 struct LoadedCode {
+  /// Fewer breakpoints than these are set one by one, since opening the process's memory would cost more.
+  private static let fewestInBulk: Int = 4
+
   let table: FunctionTable
   let addresses: Range<Int>
   /// What is added to an offset in the file to get its address in the process.
@@ -15,8 +18,10 @@ struct LoadedCode {
   var isWatched: Bool = false
   /// The number of further hits for which each preemption site keeps its breakpoint, by the site's offset.
   var budgets: [Int: Int] = [:]
-  /// The preemption sites whose breakpoints are removed until another thread can run, since no race is possible before.
-  var dormant: [CodeFunction] = []
+  /// The sites and entries, by their offsets, whose breakpoints are removed until a race is possible and sought again.
+  var dormant: [Int: CodeFunction] = [:]
+  /// Nil unless this is a program with Go's tests, in a run with variations.
+  var rivals: GoRivals?
 
   /// The function entry, or the instruction at which threads can be delayed, that lies at an address and so may have a
   /// breakpoint; nil if there is neither.
@@ -40,12 +45,26 @@ struct LoadedCode {
     thread.overwriteCode(with: BreakpointCode.trap, at: shift + function.offset)
   }
 
-  /// Sets breakpoints at many functions with one write; their offsets must ascend.
+  /// Sets breakpoints at many functions with one write for each run of pages; their offsets must ascend.
   func plant(at functions: [CodeFunction], in thread: TracedThread) {
     let all: [CodeFunction] = functions.filter { addresses.contains(shift + $0.offset) }
     assert(zip(all, all.dropFirst()).allSatisfy { $0.offset <= $1.offset }, "the offsets ascend")
+    let memory: Descriptor? =
+      all.count < Self.fewestInBulk
+      ? nil : Descriptor.open("/proc/\(thread.identifier)/mem", flags: O_RDWR)
+    var start: Int = 0
+    for end in all.indices
+    where end == all.count - 1 || all[end + 1].offset - all[end].offset > Machine.pageSize {
+      plant(at: all[start...end], through: memory, in: thread)
+      start = end + 1
+    }
+  }
+
+  private func plant(
+    at all: ArraySlice<CodeFunction>, through memory: Descriptor?, in thread: TracedThread
+  ) {
     guard let first = all.first?.offset, let last = all.last?.offset else { return }
-    if let memory = Descriptor.open("/proc/\(thread.identifier)/mem", flags: O_RDWR),
+    if let memory,
       case var bytes = memory.bytes(at: shift + first, count: last + 8 - first),
       bytes.count == last + 8 - first
     {

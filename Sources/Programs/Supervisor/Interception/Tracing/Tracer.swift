@@ -102,6 +102,7 @@ final class Tracer {
       && thread.sequel == nil
     thread.publishTime(of: kernel, isPolling: isPolling(thread))
     defer { if !isExiting { thread.collectTime(for: kernel, isPolling: isPolling(thread)) } }
+    kernel.stalls?.tests?.countStops(1, of: thread, in: kernel)
     kernel.breakpoints?.beginTurn(of: thread)
     if case .change = thread.wait, thread.call?.deadline ?? .never > kernel.clock.now {
       thread.process.lastInput = kernel.clock.reading(of: .monotonic)

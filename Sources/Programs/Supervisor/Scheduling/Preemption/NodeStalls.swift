@@ -89,7 +89,7 @@ final class NodeStalls {
   func stall(of actor: Actor, at site: Site, isManaged: Bool, in kernel: SimulatedKernel)
     -> Nanoseconds?
   {
-    guard !kernel.clock.isStopped else { return nil }
+    guard !kernel.clock.isStopped, tests?.isOverBudget != true else { return nil }
     noteRival(actor, in: site.function, of: kernel)
     if hasVariations, let capture = kernel.host?.capture {
       actors.note(actor.key, at: site, beside: open.map(\.actor), in: capture)
@@ -130,7 +130,7 @@ final class NodeStalls {
   }
 
   private func canStarve(_ thread: TracedThread) -> Bool {
-    (slowness != nil || tests != nil) && !thread.process.traits.isTool
+    (slowness != nil || tests?.isOverBudget == false) && !thread.process.traits.isTool
   }
 
   /// Delays a restarted server before its first instruction, for some seeds, and returns whether it did.

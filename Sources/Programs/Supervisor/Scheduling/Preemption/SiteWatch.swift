@@ -10,6 +10,9 @@ import OrreryLinux
 /// Once the program has a second thread, every function gets a breakpoint for its first entry, which sets the
 /// breakpoints at its sites. A delayed (held) thread stands before its breakpoint, and so hits that again when it goes
 /// on.
+///
+/// No race is sought in a Go test without a rival (`GoRivals`), nor in a test that `TestStalls` leaves alone. No
+/// breakpoint is set then, and each that still stands is lifted at its next hit, until the search goes on.
 final class SiteWatch {
   enum Verdict {
     case passes(keepsBreakpoint: Bool)
@@ -42,6 +45,8 @@ final class SiteWatch {
   private static let functionsPerBirth: Int = 32
   /// How many extra hits a breakpoint that is due for removal may take while a goroutine is still being delayed at it.
   private static let mostOverdraft: Int = 32
+  /// The most callers of a goroutine that get their sites when its first rival appears.
+  private static let mostCallers: Int = 64
 
   private unowned let kernel: SimulatedKernel
   private let stalls: NodeStalls
@@ -51,8 +56,12 @@ final class SiteWatch {
     (self.kernel, self.stalls) = (kernel, stalls)
   }
 
+  private func seeksRaces(inFile index: Int, of process: TracedProcess) -> Bool {
+    stalls.tests?.seeksRaces != false && process.code[index].rivals?.arePresent != false
+  }
+
   func beginTurn(of thread: TracedThread) {
-    guard kernel.table.threads.count > 1 else { return }
+    guard kernel.table.threads.count > 1, stalls.tests?.seeksRaces != false else { return }
     let (process, hasEarned): (TracedProcess, Bool) = (thread.process, stalls.search.noteTurn())
     let hasNews: Bool = process.threadsSeen != kernel.table.births
     guard hasEarned || hasNews || process.hasDormantSites && kernel.table.mayAct(besides: thread)
@@ -60,6 +69,7 @@ final class SiteWatch {
     (process.threadsSeen, process.hasDormantSites) = (kernel.table.births, false)
     let hasSiblings: Bool = kernel.table.hasSiblings(thread)
     for index in process.code.indices where hasSiblings || !process.code[index].table.own.isEmpty {
+      guard seeksRaces(inFile: index, of: process) else { continue }
       renew(
         &process.code[index], functions: hasNews ? Self.functionsPerBirth : hasEarned ? 1 : 0,
         in: thread)
@@ -76,6 +86,40 @@ final class SiteWatch {
     }
   }
 
+  /// Sets the breakpoints of a Go program, in which a thread has just given the present test a rival.
+  ///
+  /// The goroutine is past the entries of the functions that it is in, so its frame pointers have to name them.
+  func wake(inFile index: Int, by thread: TracedThread) {
+    let process: TracedProcess = thread.process
+    guard seeksRaces(inFile: index, of: process), let table = process.code[index].sites else {
+      return
+    }
+    renew(&process.code[index], functions: 0, in: thread)
+    var caller: Int? = thread.registers.returnAddress { thread.read(Pointer($0)) }
+    var frame: Int = thread.registers.framePointer
+    for _ in 0..<Self.mostCallers {
+      if let caller, process.code[index].addresses.contains(caller),
+        let function = process.code[index].table.goFunction(
+          around: caller - process.code[index].shift)
+      {
+        enter(function.offset, of: table, in: &process.code[index], by: thread)
+      }
+      guard let words: [Int] = thread.read(2, at: Pointer(frame)) else { return }
+      (frame, caller) = (words[0], words[1])
+    }
+  }
+
+  /// Sets the breakpoints at the sites of a function, if an offset is its entry and it has not run before.
+  private func enter(
+    _ offset: Int, of table: SiteTable, in code: inout LoadedCode, by thread: TracedThread
+  ) {
+    guard let entry = table.entry(at: offset), stalls.search.reach(offset, of: table) else {
+      return
+    }
+    stalls.noteEntry(of: Actor(thread, in: table), into: entry.name, in: kernel)
+    arm(table.sites(ofFunctionAt: offset), of: &code, in: thread, isFirst: true)
+  }
+
   private func renew(_ code: inout LoadedCode, functions count: Int, in thread: TracedThread) {
     guard let table = code.sites else { return }
     if !code.isWatched {
@@ -83,8 +127,8 @@ final class SiteWatch {
       code.plant(
         at: table.entries.filter { !stalls.search.hasReached($0.offset, of: table) }, in: thread)
     }
-    for site in code.dormant { code.plant(at: site, in: thread) }
-    code.dormant = []
+    code.plant(at: code.dormant.values.sorted { $0.offset < $1.offset }, in: thread)
+    code.dormant = [:]
     for offset in stalls.search.sample(count, of: table) {
       arm(table.sites(ofFunctionAt: offset), of: &code, in: thread)
     }
@@ -94,12 +138,14 @@ final class SiteWatch {
     _ sites: [SiteTable.Placed], of code: inout LoadedCode, in thread: TracedThread,
     isFirst: Bool = false
   ) {
+    var armed: [CodeFunction] = []
     for (site, instruction) in sites where code.budgets[instruction.offset] == nil {
       let budget: Int = stalls.search.budget(of: site, isFirst: isFirst)
       guard budget > 0 else { continue }
       code.budgets[instruction.offset] = budget
-      code.plant(at: instruction, in: thread)
+      armed.append(instruction)
     }
+    code.plant(at: armed.sorted { $0.offset < $1.offset }, in: thread)
   }
 
   /// Handles a thread's hit of a breakpoint, and returns whether the thread is delayed there or may go on.
@@ -108,17 +154,21 @@ final class SiteWatch {
   /// that file.
   func hit(at offset: Int, inFile index: Int, by thread: TracedThread) -> Verdict {
     let process: TracedProcess = thread.process
-    guard process.code[index].isWatched, let table = process.code[index].sites else {
+    guard let table = process.code[index].sites else { return .passes(keepsBreakpoint: false) }
+    guard seeksRaces(inFile: index, of: process) else {
+      let isArmed: Bool = process.code[index].budgets[offset] != nil
+      process.code[index].dormant[offset] =
+        isArmed ? table.site(at: offset)?.code : table.entry(at: offset)
+      process.hasDormantSites = true
       return .passes(keepsBreakpoint: false)
     }
-    if let entry = table.entry(at: offset), stalls.search.reach(offset, of: table) {
-      stalls.noteEntry(of: Actor(thread, in: table), into: entry.name, in: kernel)
-      arm(table.sites(ofFunctionAt: offset), of: &process.code[index], in: thread, isFirst: true)
-    }
+    guard process.code[index].isWatched else { return .passes(keepsBreakpoint: false) }
+    enter(offset, of: table, in: &process.code[index], by: thread)
     guard let budget = process.code[index].budgets[offset],
       let (site, instruction) = table.site(at: offset),
-      !process.code[index].dormant.contains(instruction)
+      process.code[index].dormant[offset] == nil
     else { return .passes(keepsBreakpoint: false) }
+    stalls.tests?.countStops(1, of: thread, in: kernel)
     let (actor, address): (Actor, Int) = (Actor(thread, in: table), thread.registers.instruction)
     let hasRival: Bool = actor.isGoroutine || kernel.table.mayAct(besides: thread)
     let left: Int = stalls.search.pay(from: budget)
@@ -136,7 +186,7 @@ final class SiteWatch {
     }
     process.code[index].budgets[offset] = min(left, budget - 1)
     guard !hasRival else { return .passes(keepsBreakpoint: true) }
-    process.code[index].dormant.append(instruction)
+    process.code[index].dormant[offset] = instruction
     process.hasDormantSites = true
     return .passes(keepsBreakpoint: false)
   }

@@ -36,7 +36,8 @@ extension TestStalls {
 
   /// Whether every reading of the clock has to be trapped.
   var watchesReadings: Bool {
-    isSlow || window.tick != nil
+    guard !isOverBudget else { return false }
+    return isSlow || window.tick != nil
       || window.load.has(.reading) && window.readings < Self.watchedReadings
   }
 

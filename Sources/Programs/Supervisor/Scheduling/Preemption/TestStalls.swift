@@ -19,8 +19,10 @@ final class TestStalls {
   private static let overloadShare: Ratio = .percent(50)
   /// The chance that the functions of a test are searched for races as if it were the first of its program.
   ///
-  /// That costs about a tenth of a second of real time for each test.
+  /// That costs up to a tenth of a second of real time for each test with a rival.
   private static let freshSearchShare: Ratio = Ratio(1, in: 8)
+  /// The chance that a lap of a test is searched for races at all.
+  private static let searchedLapShare: Ratio = Ratio(1, in: 4)
   /// The number of turns for which a thread stays starved, since in its first it may hold a lock that others need.
   private static let starvedTurns: Int = 24
   /// The number of a starved thread's first turns in an interpreter before which it waits only for a part of a slice.
@@ -39,11 +41,19 @@ final class TestStalls {
   var uses: [TestUse] = [TestUse(name: nil)]
   /// When the present entry began, in real time; nil unless the run has laps, whose number is planned by that.
   var startOfUse: Duration?
+  /// How often the present test has stopped for its turns, at sites and for single steps.
+  var stops: Int = 0
+  /// How many of those were steps in search of a long computation.
+  var probeSteps: Int = 0
   unowned let stalls: NodeStalls
+  /// False in a lap that gets no breakpoints at sites.
+  private var isSearched: Bool = true
+  /// Whether a parallel test has gone on since the last test that is no subtest began.
+  private var isParallel: Bool = false
   private var draw: Draw
   private var reader: (any TestBoundaryReader)?
   /// The tests that have begun and not ended, each with its runner.
-  private var running: [(name: String, runner: TracedProcess)] = []
+  private(set) var running: [(name: String, runner: TracedProcess)] = []
   private var paused: Set<String> = []
   /// The thread that has last reported the beginning or the end of a test.
   private(set) weak var runner: TracedThread?
@@ -65,7 +75,9 @@ final class TestStalls {
   }
 
   /// Whether a test has begun whose end its runner has not reported.
-  private var isInTest: Bool { running.contains { !$0.runner.hasEnded } }
+  var isInTest: Bool { running.contains { !$0.runner.hasEnded } }
+
+  var seeksRaces: Bool { isSearched && !isOverBudget }
 
   /// Draws the stalls from a run's own seed, when its first test has just begun after a shared start.
   func drawAnew(by draw: Draw, in kernel: SimulatedKernel) {
@@ -157,7 +169,9 @@ final class TestStalls {
     kernel.host?.sightings?.forgetLookups()
     label = name
     beginWindow(keyedBy: name, of: name, in: kernel)
-    if !isSubtest { renewSearch(of: thread.process) }
+    if !isSubtest, isStart || lap == nil { renewSearch(of: thread.process) }
+    isParallel = !isStart || isParallel && isSubtest
+    kernel.breakpoints?.beginTest(by: thread, isParallel: isParallel)
     if isAlone { prepareTick(of: thread, in: kernel) }
   }
 
@@ -184,9 +198,20 @@ final class TestStalls {
     stalls.beginWindow(by: own.purpose(3))
   }
 
+  /// Makes some tests begin the search for races anew.
+  ///
+  /// The others get the breakpoints that are left. A lap gets none of those, so that it is the same when it runs alone.
   private func renewSearch(of process: TracedProcess) {
-    guard window.draw.purpose(4).happens(Self.freshSearchShare) else { return }
-    stalls.search.forget(drawingBy: window.draw.purpose(5))
+    if lap != nil {
+      isSearched = window.draw.purpose(4).happens(Self.searchedLapShare)
+      stalls.search = SiteSearch(by: window.draw.purpose(5))
+      for index in process.code.indices {
+        (process.code[index].budgets, process.code[index].dormant) = ([:], [:])
+      }
+    } else {
+      guard window.draw.purpose(4).happens(Self.freshSearchShare) else { return }
+      stalls.search.forget(drawingBy: window.draw.purpose(5))
+    }
     process.threadsSeen = 0
     for index in process.code.indices { process.code[index].isWatched = false }
   }

@@ -63,6 +63,9 @@ struct Pacer {
     return preemptor.stepping(thread, isAfterCall: true) { stepper in
       let steps: Int = stepper.stepToCall(atMost: thread.load.loop.stepsWanted)
       thread.load.loop.note(steps: steps)
+      if kernel.stalls?.tests?.givesUpLoop(after: steps, of: thread, in: kernel) == true {
+        thread.load.loop.end()
+      }
       return .goesOn
     }
   }
@@ -131,7 +134,8 @@ struct Pacer {
   func beginTurn(of thread: TracedThread) -> Preemptor.Outcome {
     guard !thread.load.probe.isActive else {
       return preemptor.stepping(thread) { stepper in
-        let count: Int = thread.load.probe.run(stepper)
+        let count: Int =
+          kernel.stalls?.tests?.probe(by: stepper, in: kernel) ?? thread.load.probe.run(stepper)
         thread.load.probe.noteTurn(of: count)
         return .goesOn
       }

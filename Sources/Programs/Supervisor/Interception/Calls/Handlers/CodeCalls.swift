@@ -20,7 +20,7 @@ struct CodeCalls: CallHandler {
     }
     guard protection & PROT_EXEC != 0, flags & (MAP_SHARED | MAP_ANONYMOUS) == 0,
       let file = try? process.copy(of: number), file.status.isRegular,
-      kernel.breakpoints != nil || !CodePatch.all(in: file).isEmpty, !isTranslator
+      kernel.breakpoints?.concernsAllCode == true || !CodePatch.all(in: file).isEmpty, !isTranslator
     else { return placed }
     return placed.onSuccess { address in
       CodePatch.write(\.replacement, in: file, at: offset..<offset + count, to: address, of: thread)
