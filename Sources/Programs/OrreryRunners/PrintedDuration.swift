@@ -8,7 +8,7 @@ extension Nanoseconds {
   /// A greater number is no duration of a test, and could overflow.
   private static let longestPrinted: Double = 1e18
 
-  /// Reads the duration with which a runner ends a line, as in `(0.25s)`, `[12 ms]` or `after 0.001 seconds.`
+  /// Reads the duration with which a runner ends a line, as in `(0.25s)`, `[12 ms]` or `after 0.001 seconds`.
   init?(endOf text: String) {
     let isSign = { (character: Character) in character.isNumber || character == "." }
     let reversed: Substring = Substring(text.reversed().drop { " )].".contains($0) })

@@ -52,7 +52,9 @@ package struct UntracedHooks {
     return nil
   }
 
-  /// The variable stays until a runner begins, since a Python script may start that. Python 2 may read this too.
+  /// The variable stays until a runner begins, since a Python script may start that.
+  ///
+  /// Python 2 may read this too.
   private static func python(writingTo log: String, besides hooks: String) -> String {
     """
     import os

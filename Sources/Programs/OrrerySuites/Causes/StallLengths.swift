@@ -2,7 +2,9 @@ import Determinism
 
 /// Measures stalls, and says which lengths are worth trying.
 enum StallLengths {
-  /// The lengths to which a stall is shortened. They are few, since halving them costs reruns and tells little.
+  /// The lengths to which a stall is shortened.
+  ///
+  /// They are few, since halving them costs reruns and tells little.
   private static let ladder: [Nanoseconds] = [1, 10, 50, 1_000, 10_000].map(
     Nanoseconds.milliseconds)
   static var shortest: Nanoseconds { ladder[0] }

@@ -7,9 +7,9 @@ import Supervisor
 
 /// Gives each test as many draws as its cost allows, by repeating it in one process.
 ///
-/// A run is one draw, and pays for the start of a machine and a runner; a lap pays only for the test. The search goes in
-/// rounds of ever more laps. Each measures the tests anew, and the next keeps those that the time allows. Real time thus
-/// decides which runs are made, but never what one of them shows: each is a `ChangedRun`, which a replay can name.
+/// A run is one draw, and pays for the start of a machine and a runner; a lap pays only for the test. The search goes
+/// in rounds of ever more laps. Each measures the tests anew, and the next keeps those that the time allows. Real time
+/// thus decides which runs are made, but never what one of them shows: each is a `ChangedRun`, which a replay can name.
 package struct LapSearch {
   /// The real time of a search, which its caller measures.
   package struct Time {

@@ -52,7 +52,7 @@ package struct VariationChoice: Codable, Hashable, Sendable {
   package var tests: [String] = []
   /// The ordinary tests that may get faults, by the names that their runner announces; nil for all.
   package var faultedTests: [String]?
-  /// The laps that each test makes, until one fails; nil for a usual run. A lap's number decides what it draws.
+  /// The laps that each test makes until one fails, by the numbers that key their draws; nil for a usual run.
   package var laps: ClosedRange<Int>?
 
   package init() {}

@@ -13,7 +13,7 @@ package struct TestUse: Sendable {
   package var isStart: Bool = true
   /// The number of system calls that the supervisor has trapped, which measures the cost alike on every machine.
   package internal(set) var calls: Int = 0
-  /// The real time until its last trapped call; zero unless the run has laps. No run depends on it.
+  /// The real time until its last trapped call, on which no run depends; zero unless the run has laps.
   package internal(set) var realTime: Duration = .zero
   package internal(set) var touches: Set<Touch> = []
   /// Whether the schedule, a stall or chance can affect the test.

@@ -32,7 +32,7 @@ final class TestLaps {
   private let began: Date = Date()
   private var lowestSeed: UInt64 = .max
 
-  /// Returns nil if the suite gets no laps: a suite that is ordered on purpose cannot lose tests, and servers keep data.
+  /// Returns nil if the suite gets no laps: one that is ordered on purpose cannot lose tests, and servers keep data.
   init?(of file: ScenarioFile, jobs: Int, within budget: Budget, in context: CommandContext) {
     let words: [String] = context.arguments.words
     guard let draws = MachineDraws(of: file.scenario),
