@@ -42,3 +42,10 @@ def test_the_parallel_test_is_named(lab):
                         PATH=PATH, GOCACHE=f"{lab.folder.parent}/go-cache")
     [cause] = [test["cause"] for test in lab.report(output)["tests"] if "cause" in test]
     assert (cause["kinds"], cause["test"]) == (["parallel-test"], "TestRival")
+
+
+def test_two_folders_with_the_same_names_may_list_them_differently(lab):
+    lab.write("t.sh", "mkdir a b; for name in p q r s t u; do touch a/$name b/$name; done\n"
+                      'test "$(ls -U a)" = "$(ls -U b)"\n')
+    output = lab.orrery("test -q --json --jobs 1 --seed 1 --runs 16 --control off -- sh t.sh", 1, PATH="/usr/bin:/bin")
+    assert lab.finding(output)["cause"]["kinds"] == ["listings"]

@@ -112,3 +112,14 @@ class A < Minitest::Test; def test_adds; end; def test_breaks; flunk; end; end""
 def test_the_tests_do_not_hear_of_a_coding_agent(lab):
     script = """sh -c 'echo 1..1; test -z "$AI_AGENT" && test -n "$OTHER" && echo ok 1 a'"""
     assert told(run_suite(lab, {}, script, AI_AGENT="1", OTHER="1")) == (0, {"a": "passed"}, {})
+
+
+def test_pytest_names_tests_from_the_working_directory_if_its_root_is_another(lab):
+    answer = run_suite(lab, {"inner/pytest.ini": "[pytest]\n", "inner/test_it.py": SHOP}, f"{PYTEST} inner")
+    assert answer.outcomes == {"inner/test_it.py::test_adds": "passed", "inner/test_it.py::test_breaks": "failed"}
+
+
+def test_the_output_of_pytest_counts_if_its_hook_breaks(lab):
+    broken = "def pytest_runtest_logreport(report):\n    report.duration = None if report.when == 'setup' else 1\n"
+    answer = run_suite(lab, {"conftest.py": broken, "test_it.py": SHOP}, PYTEST)
+    assert answer.outcomes == {"test_it.py::test_adds": "passed", "test_it.py::test_breaks": "failed"}

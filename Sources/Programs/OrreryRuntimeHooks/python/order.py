@@ -96,7 +96,9 @@ def order_items(items: "list[Any]") -> None:
 
 def name_of(nodeid: str, config: "Any") -> str:
     """The name that pytest prints, without the way from a node's working directory to `/scenario`."""
-    name: str = config.cwd_relative_nodeid(nodeid)
+    path, separator, inner = nodeid.partition("::")
+    root, start = str(config.rootdir), str(config.invocation_params.dir)
+    name: str = nodeid if root == start else os.path.relpath(os.path.join(root, path), start) + separator + inner
     way, mount, rest = name.partition("/scenario/")
     return rest if mount and set(way.split("/")) <= {"", ".."} else name
 

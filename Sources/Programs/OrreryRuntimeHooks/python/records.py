@@ -130,6 +130,14 @@ def follow_pytest(config: "Any", name_of: "Callable[[str], str]", attempt: "Call
         if run and report.when == "call" and report.passed and not hasattr(report, "context"):
             run.repeated.add(report.nodeid)
 
+    def record(action: "Callable[..., None]", *arguments: "Any") -> None:
+        try:
+            action(*arguments)
+        except Exception:
+            # An unknown release has changed what the records rest on. Without their end, Orrery reads the output.
+            if run:
+                run.records.mute()
+
     class Plugin:
         @hookimpl(hookwrapper=True, tryfirst=True)  # type: ignore[misc]
         def pytest_runtest_makereport(self, call: "Any") -> "Iterator[None]":
@@ -139,16 +147,16 @@ def follow_pytest(config: "Any", name_of: "Callable[[str], str]", attempt: "Call
         @hookimpl(trylast=True)  # type: ignore[misc]
         def pytest_runtest_logstart(self, nodeid: str, location: "Any") -> None:
             if run:
-                attempt(run.begin, nodeid, location)
+                record(run.begin, nodeid, location)
 
         @hookimpl(trylast=True)  # type: ignore[misc]
         def pytest_runtest_logreport(self, report: "Any") -> None:
             if run:
-                attempt(run.report, report)
+                record(run.report, report)
 
         def pytest_collectreport(self, report: "Any") -> None:
             if run and not report.passed:
-                attempt(run.say, report)
+                record(run.say, report)
 
         @hookimpl(tryfirst=True)  # type: ignore[misc]
         def pytest_sessionfinish(self) -> None:

@@ -1,6 +1,7 @@
 package import Exploration
 import OrreryRunners
 package import ProtocolKit
+import Supervisor
 
 /// One way in which a suite fails, as the search for its cause knows it.
 package struct SuiteFailure: Sendable {
@@ -41,7 +42,10 @@ extension FailureCause {
 extension CampaignResult.Group {
   /// Whether it is a failure of a test that has no cause yet, and that reruns can repeat.
   package var awaitsCause: Bool {
-    (cause == nil || cause?.isUndecided == true) && example.property == Finding.testProperty
-      && example.replayObstacle == nil
+    // A run without laps that shows the failure too has disproved that it needs earlier ones.
+    let isOutdated: Bool =
+      cause?.kinds.contains(Variation.laps.rawValue) == true && !example.isOfLaps
+    return (cause == nil || cause?.isUndecided == true || isOutdated)
+      && example.property == Finding.testProperty && example.replayObstacle == nil
   }
 }

@@ -29,10 +29,14 @@ extension Host {
     plan.conditions?.timeZone.flatMap { container == nil ? ["TZ=\($0)"] : nil } ?? []
   }
 
-  /// The entries of a directory in the drawn order, which like ext4's depends only on their names.
-  func ordered(_ entries: [DirectoryFile.Entry]) -> [DirectoryFile.Entry] {
+  /// The entries of a directory in the drawn order.
+  ///
+  /// For half of the keys it depends only on their names, as on ext4. For the others two folders with the same names
+  /// differ, as they may on tmpfs, XFS and Btrfs.
+  func ordered(_ entries: [DirectoryFile.Entry], in folder: String) -> [DirectoryFile.Entry] {
     guard let key = plan.conditions?.listingKey else { return entries }
-    let draw: Draw = Randomness(seed: key).draw(.nodeChoice)
+    let own: UInt64 = key.isMultiple(of: 2) ? 0 : Digest(of: Array(folder.utf8)).value
+    let draw: Draw = Randomness(seed: key ^ own).draw(.nodeChoice)
     return entries.map { (rank: draw.purpose(Digest(of: $0.name).value).bits, entry: $0) }
       .sorted { $0.rank < $1.rank }.map(\.entry)
   }

@@ -81,7 +81,12 @@ struct CampaignLoop {
   ) {
     // After an edit, the reruns have tested other code; after an interrupt, they were refused.
     guard !found.isEmpty, !Interrupt.isRequested, !servers.edits.check() else { return }
-    for (signature, cause) in found { standing.note(cause, of: signature) }
+    // A search that has found nothing leaves what laps have shown.
+    let known: Set<String> = Set(
+      standing.result.groups.filter { $0.cause?.kinds.isEmpty == false }.map(\.example.signature))
+    for (signature, cause) in found where !cause.kinds.isEmpty || !known.contains(signature) {
+      standing.note(cause, of: signature)
+    }
     results?.save([], in: standing)
     let signatures: Set<String> = Set(found.map(\.signature))
     for group in standing.result.groups where signatures.contains(group.example.signature) {
@@ -154,6 +159,7 @@ struct CampaignLoop {
         zip(groups, replays).map { CampaignReport.FindingRecord($0, replay: $1) }, in: standing)
       for (group, replay) in zip(groups, replays) {
         progress.announce(group, replay: replay, isNew: baseline?.isNew(group) ?? true)
+        if group.example.isOfLaps { progress.announce(causeOf: group) }
       }
     }
     try campaign.run(

@@ -49,10 +49,10 @@ extension CodeFunction {
       path.isEmpty || symbol.hasPrefix("_ZN")
     {
       let word: Substring = rest.dropFirst(digits.count).prefix(count)
-      rest = rest[word.endIndex...].trimmingPrefix("L")
+      rest = rest[word.endIndex...].without("L")
       if count == 17, word.hasPrefix("h"), word.dropFirst().allSatisfy(\.isHexDigit) { break }
       // Rust writes `<a::B as c::D>` as `_$LT$a..B$u20$as$u20$c..D$GT$`.
-      path += word.trimmingPrefix("_$LT$").prefix { $0 != "$" }.split(separator: ".").map(
+      path += word.without("_$LT$").prefix { $0 != "$" }.split(separator: ".").map(
         String.init)
     }
     return path.isEmpty ? [symbol] : path
@@ -68,11 +68,18 @@ extension CodeFunction {
         rest = "sB".contains(tag) ? rest.drop { $0 != "_" } : rest.dropFirst(tag == "N" ? 2 : 1)
         continue
       }
-      let word: Substring = rest.dropFirst(digits.count).trimmingPrefix("_").prefix(count)
+      let word: Substring = rest.dropFirst(digits.count).without("_").prefix(count)
       rest = rest[word.endIndex...]
       if count > 0 { path.append(String(word)) }
     }
     return path.isEmpty ? [symbol] : path
+  }
+}
+
+extension Substring {
+  /// Drops a prefix of ASCII; `trimmingPrefix` would take most of the time of reading a large program's symbols.
+  fileprivate func without(_ prefix: String) -> Substring {
+    utf8.starts(with: prefix.utf8) ? Substring(utf8.dropFirst(prefix.utf8.count)) : self
   }
 }
 #endif

@@ -65,8 +65,14 @@ final class FunctionTable: Sendable {
     let isRuntime: Bool = Self.runtimes.contains(stem) || name.contains(".cpython-")
     let isOfSwift: Bool = Self.swiftLibraries.contains(where: name.hasPrefix)
     let isOpen: Bool = !isGo && !isOfSwift && !file.checksItself
-    if isOpen { all = Self.symbols(of: file, named: isRuntime ? nil : name, isProgram: isProgram) }
     runtime = isGo ? nil : ManagedRuntime(ofFile: stem)
+    if isOpen, runtime?.isNode == true {
+      // Its engine has 100,000 functions of C++, whose names would take longer to decode than a suite takes to run.
+      all = file.symbols.filter { !$0.name.utf8.starts(with: "_Z".utf8) }
+        .map { CodeFunction($0, in: file, library: nil) }
+    } else if isOpen {
+      all = Self.symbols(of: file, named: isRuntime ? nil : name, isProgram: isProgram)
+    }
     let code: [Range<Int>] = file.code
     functions = all.filter { function in
       BreakpointCode.canStep(over: function.head) && code.contains { $0.contains(function.offset) }

@@ -7,13 +7,19 @@ extension TracedThread {
   ///
   /// Allowing this lag saves a write to the process's memory at most system calls.
   private static let mostStaleness: RawDuration = 2_000
+  private static let factorForGoTests: Int64 = 8
+
+  /// How many clock readings the vDSO answers before one traps; Go's scheduler makes some for each goroutine of a test.
+  var fastReadings: Int64 {
+    ProgramImage.fastReadings * (process.code.first?.rivals == nil ? 1 : Self.factorForGoTests)
+  }
 
   /// How many more clock readings the process's vDSO answers without a trap; negative once a reading has trapped.
   var fastReadingsLeft: Int64 { process.clockAddress.flatMap { read($0) }?.readingsLeft ?? 0 }
 
   /// Whether the process has read the clock through its vDSO since it was last given the time.
   var hasReadClock: Bool {
-    process.clockAddress != nil && fastReadingsLeft != ProgramImage.fastReadings
+    process.clockAddress != nil && fastReadingsLeft != fastReadings
   }
 
   /// Whether each of the thread's readings of the clock must stop in the supervisor.
@@ -40,7 +46,7 @@ extension TracedThread {
     let lead: RawDuration =
       latest &+ (isPolling ? kernel.readingTime : 0) &- kernel.clock.reading(of: .monotonic)
     // A program may have overwritten the word.
-    let mostLead: RawDuration = (ProgramImage.fastReadings + 1) * kernel.readingTime
+    let mostLead: RawDuration = (fastReadings + 1) * kernel.readingTime
     if lead > 0 { kernel.clock.spend(Nanoseconds(min(lead, mostLead))) }
   }
 
@@ -59,7 +65,7 @@ extension TracedThread {
       return
     }
     process.publishedTime = (now, offset)
-    var readings: Int64 = ProgramImage.fastReadings
+    var readings: Int64 = fastReadings
     if trapsEachReading(in: kernel) {
       readings = 0
     } else if load.countsFastReadings, case let left = fastReadingsLeft, left >= 0 {

@@ -21,6 +21,7 @@ struct ManagedRuntime {
   }
 
   var hasHooks: Bool { ["CPython", "the JVM"].contains(name) }
+  var isNode: Bool { name == "Node.js" }
 }
 
 extension TracedProcess {

@@ -81,6 +81,8 @@ final class SiteWatch {
     else { return }
     // The hooks of a runtime know better where its threads may switch.
     guard hasSiblings, stalls.search.credit > 0, process.runtime?.hasHooks != true else { return }
+    // The threads of Node.js compile, collect and read files, and so are no rivals of a test.
+    guard stalls.tests == nil || process.runtime?.isNode != true else { return }
     for index in process.code.indices {
       arm(process.code[index].sites?.libraryLocks ?? [], of: &process.code[index], in: thread)
     }

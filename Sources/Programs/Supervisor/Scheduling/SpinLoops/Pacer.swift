@@ -84,7 +84,7 @@ struct Pacer {
       thread.load.probe.note(place: thread.registers.stack)
     }
     thread.load.noteCall(
-      readings: isBatch ? ProgramImage.fastReadings + 1 : isPolling ? 1 : 0, isTransfer: isTransfer)
+      readings: isBatch ? thread.fastReadings + 1 : isPolling ? 1 : 0, isTransfer: isTransfer)
     if isTransfer { kernel.clock.noteOutput() }
     guard let debt = thread.load.takeDebt() else { return }
     thread.load.unseenTime = thread.load.unseenTime + debt

@@ -38,7 +38,9 @@ final class DirectoryFile: OpenFile, @unchecked Sendable {
       case .outside, nil:
         listing = Self.entries(of: copy, at: path, in: call)
         call.host.sightings?.noteListing(listing ?? [], of: path.whole, on: call.host)
-        listing = listing.map { ClassArchive.ordering(call.host.ordered($0), for: call) }
+        listing = listing.map {
+          ClassArchive.ordering(call.host.ordered($0, in: path.whole), for: call)
+        }
       }
     }
     guard let listing else { return .failure(ENOENT) }
