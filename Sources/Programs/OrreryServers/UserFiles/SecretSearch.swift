@@ -17,7 +17,7 @@ struct SecretSearch {
   private static let mostExpressions: Int = 8
 
   private var found: [NamedSecret] = []
-  /// Those of `.env` files, which differ between machines, and so must not shift the numbers of the others.
+  /// Those of `.env` files and references differ between machines, and so must not shift the numbers of the others.
   private var local: [NamedSecret] = []
   private var visited: [String] = []
   /// The values for references in paths.
@@ -53,7 +53,10 @@ struct SecretSearch {
     let folder: String = home ?? (path.folderPrefix.isEmpty ? "." : path.folderPrefix)
     read(variables: folder + "/.env")
     for document in documents {
-      found += Self.secrets(in: document, named: "") + Self.secrets(ofExpressionsIn: document)
+      found +=
+        Self.secrets(in: document, named: "") { $0 } + Self.secrets(ofExpressionsIn: document)
+      let resolved: [NamedSecret] = Self.secrets(in: document, named: "", after: expanded)
+      local += resolved
       for entry in document["include"]?.items ?? [] {
         for file in paths(in: entry["env_file"], from: folder) { read(variables: file) }
         let own: String? = paths(in: entry["project_directory"], from: folder).first
@@ -85,26 +88,33 @@ struct SecretSearch {
   private func paths(in node: YAMLNode?, from folder: String) -> [String] {
     let entries: [YAMLNode] = (node?.items ?? []).flatMap { ($0["path"] ?? $0).items }
     return entries.compactMap(\.text).map { (written: String) -> String in
-      let shell: ComposeVariables = ComposeVariables(
-        inheriting: ComposeVariables.names(in: written))
-      let isOfShell: Bool = ComposeVariables.names(in: written).contains { shell[$0] != nil }
-      let path: String = (isOfShell ? shell : variables).expanding(written[...])
+      let path: String = expanded(written)
       return path.hasPrefix("/") ? path : "\(folder)/\(path)"
     }
   }
 
-  private static func secrets(in node: YAMLNode, named name: String) -> [NamedSecret] {
+  /// A text with the values of the shell, of the `.env` file or of its own defaults in place of its references.
+  private func expanded(_ text: String) -> String {
+    let names: [String] = ComposeVariables.names(in: text)
+    let shell: ComposeVariables = ComposeVariables(inheriting: names)
+    return (names.contains { shell[$0] != nil } ? shell : variables).expanding(text[...])
+  }
+
+  private static func secrets(
+    in node: YAMLNode, named name: String, after change: (String) -> String
+  ) -> [NamedSecret] {
     switch node.kind {
     case .null: return []
     case .scalar:
-      let text: String = node.written.text
+      let text: String = change(node.written.text)
       let isFile: Bool = name == "content" || text.contains(where: \.isNewline)
       return secrets(in: text, named: name)
         + (isFile ? NamedSecret.all(inSettings: text) + secrets(inScript: text) : [])
     case .list(let items):
-      return items.flatMap { secrets(in: $0, named: name) }
-        + secrets(ofOptionsIn: items.compactMap(\.text))
-    case .mapping(let members): return members.flatMap { secrets(in: $0.value, named: $0.key) }
+      return items.flatMap { secrets(in: $0, named: name, after: change) }
+        + secrets(ofOptionsIn: items.compactMap(\.text).map(change))
+    case .mapping(let members):
+      return members.flatMap { secrets(in: $0.value, named: $0.key, after: change) }
     }
   }
 
@@ -171,7 +181,7 @@ struct SecretSearch {
       if rest.hasPrefix("["),
         let list = try? YAMLParser.documents(in: SourceText("list: \(rest)", file: "")).first
       {
-        return secrets(in: list, named: "")
+        return secrets(in: list, named: "") { $0 }
       }
       let words: [String] = ShellWord.split(String(rest)) ?? []
       guard verb.uppercased() == "ENV", let name = words.first, !name.contains("=") else {

@@ -81,8 +81,10 @@ final class SiteWatch {
     else { return }
     // The hooks of a runtime know better where its threads may switch.
     guard hasSiblings, stalls.search.credit > 0, process.runtime?.hasHooks != true else { return }
-    // The threads of Node.js compile, collect and read files, and so are no rivals of a test.
-    guard stalls.tests == nil || process.runtime?.isNode != true else { return }
+    // An interpreter's own threads are no rivals of a test, and Node.js has no others.
+    if let runtime = process.runtime, let use = stalls.tests?.uses.last {
+      guard !runtime.isNode, use.touches.contains(.rivals) else { return }
+    }
     for index in process.code.indices {
       arm(process.code[index].sites?.libraryLocks ?? [], of: &process.code[index], in: thread)
     }
