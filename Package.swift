@@ -110,7 +110,7 @@ let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration:
 let cold: Set<String> = [
   "OrreryServers", "OrreryImages", "OrreryCapture", "OrreryCommands", "Reporting", "CheckerAudit",
   "OrreryDrivers", "Maelstrom", "Scenarios", "OrreryImport", "OrreryRunners", "OrreryServerStories",
-  "OrreryWorkers", "OrrerySuites",
+  "OrreryWorkers", "OrrerySuites", "OrreryUserFiles",
 ]
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 
@@ -237,6 +237,10 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
   ),
   ("OrreryRunners", ["OrreryCapture", "Text", "ProtocolKit", "Determinism"]),
   (
+    "OrreryUserFiles",
+    ["OrreryImages", "OrreryLinux", "OrreryCapture", "Terminal", "Text", "OrreryPlatform"]
+  ),
+  (
     "OrrerySuites",
     [
       "OrreryRunners", "Supervisor", "OrreryTCP", "OrreryCapture", "Exploration", "Text",
@@ -246,9 +250,9 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
   (
     "OrreryServers",
     [
-      "OrrerySuites", "OrreryRunners", "OrreryPlatform",
+      "OrrerySuites", "OrreryRunners", "OrreryUserFiles", "OrreryPlatform",
       "OrreryDrivers", "OrreryCapture", "Supervisor", "OrreryImages", "OrreryTCP", "OrreryLinux",
-      "SystemKit", "Exploration", "Scenarios", "Terminal", "Text",
+      "SystemKit", "Exploration", "Scenarios", "Text",
       "PropertyCheckers", "Checking", "Simulation", "ProtocolKit", "Histories", "Determinism",
     ]
   ),
@@ -286,7 +290,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     "OrreryImport",
     [
       "OrreryServers", "Supervisor", "OrreryImages", "OrreryLinux", "SystemKit", "Scenarios",
-      "Terminal", "Text", "OrreryPlatform", "Determinism",
+      "OrreryUserFiles", "Terminal", "Text", "OrreryPlatform", "Determinism",
     ]
   ),
   (
@@ -351,7 +355,7 @@ let forTests: Set<String> = ["OrreryReplay", "OrreryConcurrency", "OrreryTesting
 let unlisted: Set<String> = [
   "OrreryCapture", "OrreryDrivers", "OrreryServers", "OrreryDisk", "OrreryImages", "OrreryTCP",
   "OrreryLinux", "OrreryImport", "OrreryRunners", "OrreryServerStories", "OrreryWorkers",
-  "OrrerySuites",
+  "OrrerySuites", "OrreryUserFiles",
   base,
 ]
 

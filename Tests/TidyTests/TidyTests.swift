@@ -109,6 +109,10 @@ struct TidyTests {
       "Sources/Programs/OrreryCapture/Secrets.swift": "uses Hasher",
       "Sources/Engine/Simulation/Faults/Fault.swift": "uses Hasher",
       "Sources/Engine/Simulation/Faults/FaultKind.swift": "uses Hasher",
+      // Their weights only choose the next rerun, and need nothing but the four exact operations.
+      "Sources/Programs/OrrerySuites/Causes/CauseSearch+Hypotheses.swift": "uses Double",
+      "Sources/Programs/OrrerySuites/Causes/CauseSearch+Order.swift": "uses Double",
+      "Sources/Programs/OrrerySuites/Reruns/Rivalry.swift": "uses Double",
     ]
     for file in Repository.sources where file.isOfFamily || Self.core.contains(file.module) {
       let complaints = Laws.bannedWords(in: file.code).filter { $0 != permitted[file.path] }

@@ -1,7 +1,7 @@
 import OrreryImages
 import OrreryLinux
 import OrreryPlatform
-import OrreryServers
+import OrreryUserFiles
 import Terminal
 import Text
 

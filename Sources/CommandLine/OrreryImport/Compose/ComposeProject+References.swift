@@ -1,6 +1,6 @@
 import OrreryBase
 import OrreryPlatform
-import OrreryServers
+import OrreryUserFiles
 import Terminal
 import Text
 

@@ -1,5 +1,6 @@
 import OrreryImages
 import OrreryPlatform
+import OrreryUserFiles
 import Supervisor
 import Terminal
 package import Text

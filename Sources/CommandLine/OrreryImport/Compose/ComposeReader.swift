@@ -1,7 +1,7 @@
 import OrreryBase
 import OrreryImages
 import OrreryLinux
-import OrreryServers
+import OrreryUserFiles
 import Terminal
 import Text
 

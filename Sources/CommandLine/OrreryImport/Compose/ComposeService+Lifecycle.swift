@@ -1,5 +1,6 @@
 import Determinism
 import OrreryImages
+import OrreryUserFiles
 import Supervisor
 import Text
 

@@ -2,6 +2,7 @@ import OrreryBase
 import OrreryImages
 import OrreryLinux
 import OrreryPlatform
+import OrreryUserFiles
 import Supervisor
 import Text
 

@@ -1,6 +1,7 @@
 import OrreryBase
 import OrreryImages
 import OrreryPlatform
+import OrreryUserFiles
 import Supervisor
 import Terminal
 import Text

@@ -1,6 +1,6 @@
 import OrreryBase
 import OrreryPlatform
-import OrreryServers
+import OrreryUserFiles
 package import Text
 
 /// How a product's own configuration files include others.

@@ -1,5 +1,5 @@
 import Determinism
-import OrreryServers
+import OrreryUserFiles
 package import Text
 
 /// A name and a value read from a configuration file or command line, such as Kafka's `acks=1`, with its position for

@@ -1,4 +1,5 @@
 import OrreryServers
+import OrreryUserFiles
 import Text
 
 /// Builds the commands that run a locally installed server, such as PostgreSQL, on a simulated machine.

@@ -1,6 +1,7 @@
 import OrreryBase
 import OrreryImages
 import OrreryServers
+import OrreryUserFiles
 import Text
 
 /// The user, password, database and port of a server such as PostgreSQL, derived from variables such as `POSTGRES_USER`

@@ -1,6 +1,7 @@
 import OrreryImages
 import OrreryLinux
 import OrreryServers
+import OrreryUserFiles
 import Scenarios
 package import Terminal
 package import Text

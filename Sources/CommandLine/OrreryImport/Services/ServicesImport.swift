@@ -3,6 +3,7 @@ import OrreryBase
 import OrreryLinux
 import OrreryPlatform
 import OrreryServers
+import OrreryUserFiles
 import Scenarios
 package import Terminal
 import Text

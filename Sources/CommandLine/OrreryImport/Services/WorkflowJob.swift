@@ -1,5 +1,5 @@
 import OrreryPlatform
-import OrreryServers
+import OrreryUserFiles
 import Terminal
 import Text
 

@@ -1,5 +1,5 @@
 import OrreryBase
-import OrreryServers
+import OrreryUserFiles
 
 /// One of the `steps` of a GitHub Actions job, reduced to what decides the environment of the user's test command: its
 /// `env` and its `run` script.

@@ -1,5 +1,5 @@
 import OrreryBase
-import OrreryServers
+import OrreryUserFiles
 import Text
 
 /// The format of a configuration file such as `postgresql.conf`, with the parser that turns the file into a list of

@@ -1,4 +1,5 @@
 import OrreryServers
+import OrreryUserFiles
 import Text
 
 extension SettingsLine {

@@ -1,4 +1,4 @@
-import OrreryServers
+import OrreryUserFiles
 import Text
 
 /// Takes apart a configuration value that itself holds a command line or further settings, such as a Compose `command`

@@ -1,5 +1,5 @@
 import OrreryPlatform
-import OrreryServers
+import OrreryUserFiles
 package import Text
 
 extension SourceText {

@@ -20,7 +20,7 @@ struct ControlLog {
   /// What the sandbox has withheld from the command first; nil if nothing.
   let lack: SandboxLack?
   /// The tests that had failed by then, and so for another reason.
-  private(set) var earlierFailures: Set<TestName> = []
+  private(set) var earlierFailures: [TestName] = []
 
   init(of program: any UntracedProgram, reports: [[UInt8]], hiding secrets: Secrets) {
     (output, end, self.secrets) = (TestOutput(hiding: secrets), program.end, secrets)
@@ -59,9 +59,9 @@ struct ControlLog {
       excuses: MissingDocker.signs)
   }
 
-  private static func failedTests(in log: TestLog) -> Set<TestName> {
+  private static func failedTests(in log: TestLog) -> [TestName] {
     let failed: [FailedTest] = SuiteOutcome(of: log.results).failures.map(\.test)
-    return Set(failed.filter { $0.status != .unfinished }.map(\.logName))
+    return failed.filter { $0.status != .unfinished }.map(\.logName)
   }
 }
 
@@ -85,7 +85,7 @@ package struct ControlOutcome {
   /// Whether it has tried to reach something outside its sandbox.
   private let hasLackedNetwork: Bool
   /// The signatures of all that has failed, with or without an excuse.
-  private var signatures: Set<String> = []
+  private var signatures: [String] = []
 
   /// Whether nothing of it quotes the output.
   var isClean: Bool { findings.isEmpty && doubts.isEmpty }
@@ -112,10 +112,10 @@ package struct ControlOutcome {
       subject.symptom = log.secrets.withoutWords.masking(symptom.kind)
       subject.clauses = ["the command " + log.secrets.withoutWords.masking(symptom.detail)]
       let finding: Finding = Finding(ofControlRun: subject, in: scenario)
-      signatures.insert(finding.signature)
+      signatures.append(finding.signature)
       if failure.excuse == nil { findings.append(finding) }
     }
-    for excuse in Set(failures.compactMap(\.excuse)).sorted() {
+    for excuse in failures.compactMap(\.excuse).sorted().withoutRepeats {
       doubt(failures.filter { $0.excuse == excuse }.map(\.name), because: excuse)
     }
   }

@@ -1,5 +1,6 @@
 import OrreryImages
 import OrreryLinux
+import OrreryUserFiles
 import Supervisor
 import Text
 

@@ -181,6 +181,18 @@ extension CauseSearch {
     return all.sorted { $0.weight > $1.weight }
   }
 
+  private static func run(of start: ChangedRun, withOnly inputs: [Input]) -> ChangedRun {
+    start.with { run in
+      (run.choice.varied, run.choice.stalls, run.choice.allowsOverload) = ([], [], true)
+      for input in inputs {
+        switch input {
+        case .stall(let stall): run.choice.stalls?.append(stall)
+        case .variation(let variation): run.choice.varied.append(variation)
+        }
+      }
+    }
+  }
+
   /// Finds the one stall or variation that is enough, in a run whose nudged form has failed.
   private mutating func causeWithin(_ start: ChangedRun) -> FailureCause? {
     guard let report = lab.reruns.report(of: nudged(start)) else { return nil }
@@ -192,17 +204,7 @@ extension CauseSearch {
     let varied: [Suspect<Input>] = suspectVariations(of: start).map {
       (.variation($0.item), $0.weight)
     }
-    let run = { (inputs: [Input]) -> ChangedRun in
-      start.with { run in
-        (run.choice.varied, run.choice.stalls, run.choice.allowsOverload) = ([], [], true)
-        for input in inputs {
-          switch input {
-          case .stall(let stall): run.choice.stalls?.append(stall)
-          case .variation(let variation): run.choice.varied.append(variation)
-          }
-        }
-      }
-    }
+    let run = { (inputs: [Input]) -> ChangedRun in Self.run(of: start, withOnly: inputs) }
     let found: (item: Input, hasControl: Bool)? = culprit(among: held + varied, in: run)
     guard found != nil || held.isEmpty && varied.isEmpty else {
       // The later passes begin with the cheapest run that fails.

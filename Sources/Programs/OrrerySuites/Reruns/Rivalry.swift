@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryCapture
 import ProtocolKit
 
@@ -54,7 +55,7 @@ struct Rivalry {
   }
 
   private static func path(of name: String) -> [Substring] {
-    (name.split(separator: "/").last ?? "").split { $0 == "." || $0 == ":" }
+    name.fileName.split { $0 == "." || $0 == ":" }
   }
 
   /// The tests that ran beside one, first those that ran during a stall of it, and share a rare function with it.

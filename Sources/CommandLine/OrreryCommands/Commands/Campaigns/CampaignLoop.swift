@@ -153,14 +153,7 @@ struct CampaignLoop {
       of: header.scenarios, schedule: schedule, workers: workers, in: boots.makeWorkers())
     var reason: String?
     func announce(_ groups: [CampaignResult.Group]) {
-      guard !groups.isEmpty else { return }
-      let replays: [String] = groups.map(header.replay)
-      results?.save(
-        zip(groups, replays).map { CampaignReport.FindingRecord($0, replay: $1) }, in: standing)
-      for (group, replay) in zip(groups, replays) {
-        progress.announce(group, replay: replay, isNew: baseline?.isNew(group) ?? true)
-        if group.example.isOfLaps { progress.announce(causeOf: group) }
-      }
+      self.announce(groups, recordingIn: results, baseline: baseline)
     }
     try campaign.run(
       isEnough: {
@@ -186,6 +179,19 @@ struct CampaignLoop {
     progress.end(
       because: servers.edits.hasFound ? Self.edited : reason ?? "all runs have ended")
     if !servers.edits.hasFound { tellOfUnfinishedRun() }
+  }
+
+  private mutating func announce(
+    _ groups: [CampaignResult.Group], recordingIn results: ResultsFile?, baseline: Baseline?
+  ) {
+    guard !groups.isEmpty else { return }
+    let replays: [String] = groups.map(header.replay)
+    results?.save(
+      zip(groups, replays).map { CampaignReport.FindingRecord($0, replay: $1) }, in: standing)
+    for (group, replay) in zip(groups, replays) {
+      progress.announce(group, replay: replay, isNew: baseline?.isNew(group) ?? true)
+      if group.example.isOfLaps { progress.announce(causeOf: group) }
+    }
   }
 
   /// Makes the laps of `orrery test` if they are due, and returns their findings.

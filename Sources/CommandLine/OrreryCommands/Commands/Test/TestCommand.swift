@@ -42,10 +42,7 @@ struct TestCommand {
     var scenario: TestScenario = TestScenario(
       of: prepared.simulated, named: context.arguments.words[0], on: date, around: base)
     if let changed {
-      scenario.vary(by: .object(of: []))
-      let tests: [TestName] = try changed.selection(
-        inScenarioAt: scenario.write(), seed: Self.calmSeed, isBuilt: prepared.isBuilt)
-      variations.select(tests.map(\.selector))
+      variations.select(try selection(by: changed, of: scenario, isBuilt: prepared.isBuilt))
     }
     try variations.adoptRunName(for: scenario, in: context)
     var context: CommandContext = context
@@ -65,6 +62,16 @@ struct TestCommand {
     }
     guard let seed = context.arguments[.replay] else { return try campaign.run(scenarioAt: path) }
     return try TestReplay(context).run(seed, ofScenarioAt: path)
+  }
+
+  /// Runs all tests once, and returns the selectors of those that a change affects.
+  private func selection(by changed: ChangedTests, of scenario: TestScenario, isBuilt: Bool)
+    throws(CommandFailure) -> [String]
+  {
+    var whole: TestScenario = scenario
+    whole.vary(by: .object(of: []))
+    return try changed.selection(inScenarioAt: whole.write(), seed: Self.calmSeed, isBuilt: isBuilt)
+      .map(\.selector)
   }
 
   /// Runs the tests without faults first, to fit the faults to them.

@@ -1,5 +1,5 @@
 import OrreryBase
-import OrreryServers
+import OrreryUserFiles
 
 /// The image, environment and command of a Compose service or Kubernetes container, from which settings of Kafka,
 /// PostgreSQL and the like are read.

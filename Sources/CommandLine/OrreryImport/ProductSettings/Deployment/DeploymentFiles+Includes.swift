@@ -1,5 +1,5 @@
 import OrreryBase
-import OrreryServers
+import OrreryUserFiles
 import Text
 
 /// Follows `spring.config.import`, and Compose's `include` and `extends`.

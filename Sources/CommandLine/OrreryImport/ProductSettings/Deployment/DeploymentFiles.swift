@@ -1,5 +1,5 @@
 import OrreryBase
-import OrreryServers
+import OrreryUserFiles
 package import Text
 
 /// The user's Compose files, Kubernetes manifests, Spring files and `.env` files, searched for settings of software

@@ -1,5 +1,5 @@
 import OrreryBase
-import OrreryServers
+import OrreryUserFiles
 
 /// The active profiles of a Spring application, which decide what files and documents apply.
 struct SpringProfiles {

@@ -1,4 +1,5 @@
 import OrreryServers
+import OrreryUserFiles
 import Text
 
 /// The settings of one Kafka server, read from the variables of its image and fitted to an installed Kafka.

@@ -1,4 +1,4 @@
-import OrreryServers
+import OrreryUserFiles
 import Text
 
 /// One entry of Kafka's `listeners` or `advertised.listeners`, such as `PLAINTEXT://kafka:9092`.

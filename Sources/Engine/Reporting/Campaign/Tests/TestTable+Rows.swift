@@ -35,6 +35,8 @@ extension TestTable {
   /// The reason for skips is cut to this many characters in the headline, which should stay one line.
   private static let longestReason: Int = 50
 
+  private static let wordsOfOwnTests: String = "passed in the control run alone"
+
   private var rateOfControl: String {
     review.result.control?.repetitions.map {
       "failed in a control run, of which there were \(TextLayout.grouped($0 + 1))"
@@ -102,10 +104,7 @@ extension TestTable {
       item(count(.expectedErrors), "with only expected errors", "with only expected errors", nil),
       item(count(.undecided), "undecided", "undecided", nil), passes,
       item(count(.passesWhenRun), "passes whenever it runs", "pass whenever they run", nil),
-      item(
-        count(.passesInControl), "passed in the control run alone",
-        "passed in the control run alone",
-        nil),
+      item(count(.passesInControl), Self.wordsOfOwnTests, Self.wordsOfOwnTests, nil),
       item(skipped, "skipped" + quotedSkipReason, "skipped" + quotedSkipReason, nil),
     ].compactMap(\.self)
   }

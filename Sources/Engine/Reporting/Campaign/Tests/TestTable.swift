@@ -83,9 +83,7 @@ package struct TestTable {
     let touched: Set<String> = Set((review.caveats + review.caveatsOfRuns).flatMap(\.touches))
     let runs: Int = Self.runsThatCount(of: judged, in: result)
     var named: [TestTally] = Self.joiningSpellings(of: all.filter { !$0.name.isEmpty }, in: runs)
-    let simulated: Set<TestName> = Set(named.map(\.id))
-    let onlyNative: Set<TestName> = Set(result.control?.ownTests ?? []).subtracting(simulated)
-    named = (named + onlyNative.map(TestTally.init(ofUnseen:))).sorted { $0.id < $1.id }
+    let unseen: [TestName: Standing] = Self.addTests(onlyOf: result.control, to: &named)
     let ofControl: [TestName: [Int]] = Self.placesOfControlRun(in: groups, adding: &named)
     let namesPasses: Bool = unnamed?.passed ?? 0 == 0 && named.contains { $0.passed > 0 }
     let namesakes: [String: Int] = Dictionary(named.map { ($0.name, 1) }, uniquingKeysWith: +)
@@ -101,14 +99,11 @@ package struct TestTable {
       let findings: [CampaignResult.Group] = own.isEmpty && tally.failed > 0 ? shared : own
       let isDoubted: Bool =
         !findings.isEmpty && findings.allSatisfy { touched.contains($0.example.signature) }
-      let standing: Standing =
-        isDoubted
-        ? .undecided
-        : Self.standing(by: findings) ?? (onlyNative.contains(tally.id) ? .passesInControl : nil)
-          ?? Self.standing(of: tally, in: runs, namesPasses: namesPasses)
+      let known: Standing? =
+        isDoubted ? .undecided : Self.standing(by: findings) ?? unseen[tally.id]
       return Test(
         tally: tally, name: Self.name(of: tally, isUnique: namesakes[tally.name] == 1),
-        standing: standing,
+        standing: known ?? Self.standing(of: tally, in: runs, namesPasses: namesPasses),
         findings: findings, isKnown: review.areKnown(findings.filter { !$0.isSensitiveToLoad }),
         laps: laps[tally.id])
     }
@@ -123,6 +118,15 @@ package struct TestTable {
     result.judged.count == 1
       ? result.runs - result.unknown.count + (judged.tally?.suite?.undecidedRuns ?? 0)
       : judged.tally?.suite?.runs ?? judged.tally?.runs ?? 0
+  }
+
+  /// Adds the tests that only the control run has had, and has passed; returns their standings.
+  private static func addTests(onlyOf control: ControlRun?, to tallies: inout [TestTally])
+    -> [TestName: Standing]
+  {
+    let own: Set<TestName> = Set(control?.ownTests ?? []).subtracting(tallies.map(\.id))
+    tallies = (tallies + own.map(TestTally.init(ofUnseen:))).sorted { $0.id < $1.id }
+    return Dictionary(uniqueKeysWithValues: own.map { ($0, .passesInControl) })
   }
 
   /// Returns the places of the control run's findings by their tests, and adds the tests that only that run has named.

@@ -144,13 +144,16 @@ final class DriverPool: ClientGroup {
     let isLate: Bool =
       now - options.end >= max(progress.postponement + cluster.overrun, delay) + options.patience
     guard isLate || isFinished, cluster.invariants.probes.close() else { return }
-    if let jobs, areDone, cluster.lateServer == nil || jobs.isAwaited {
-      // Clocks differ, so one client keeps the time.
-      guard worker === workers.first,
-        jobs.endWait(on: worker.node, delayedBy: max(delay, cluster.overrun), with: &effects)
-      else { return }
-    }
+    if areDone, !endWaitForJobs(as: worker, with: &effects) { return }
     end(as: worker, with: &effects)
+  }
+
+  /// Returns false while the run has to wait for jobs.
+  private func endWaitForJobs(as worker: Worker, with effects: inout Effects<Frame>) -> Bool {
+    guard let jobs, cluster.lateServer == nil || jobs.isAwaited else { return true }
+    // Clocks differ, so one client keeps the time.
+    return worker === workers.first
+      && jobs.endWait(on: worker.node, delayedBy: max(delay, cluster.overrun), with: &effects)
   }
 
   /// Moves the deadline on while too few tries have failed for a verdict, as when each waits for a timeout.

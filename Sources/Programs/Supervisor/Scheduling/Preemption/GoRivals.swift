@@ -74,10 +74,10 @@ struct GoRivals {
     return arePresent ? [] : exchange(&lifted, with: [])
   }
 
-  /// Go passes the record in a register since version 1.17, and on the stack before; `Actor` explains its fields.
+  /// Go passes the record in the first register since version 1.17, and on the stack before; `Actor` explains its fields.
   private mutating func noteRecord(by thread: TracedThread) -> Bool {
     let onStack: Int? = thread.read(Pointer(thread.registers.stack + 8))
-    for case let record? in [thread.registers.general[0], onStack] {
+    for case let record? in [thread.registers.general.first, onStack] {
       guard let words: [Int] = thread.read(4, at: Pointer(record)), words[3] == -1,
         words[0] < words[1]
       else { continue }

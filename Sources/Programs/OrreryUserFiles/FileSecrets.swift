@@ -64,7 +64,7 @@ package struct FileSecrets {
     entries.sort { ($0.value.utf8.count, $0.reference) > ($1.value.utf8.count, $1.reference) }
   }
 
-  var values: [String] { entries.map(\.value) }
+  package var values: [String] { entries.map(\.value) }
 
   /// Whether a secret that a concealed text still shows is a value, and no reference, path or throwaway word.
   package static func isExposed(_ value: String) -> Bool {
@@ -77,7 +77,7 @@ package struct FileSecrets {
   }
 
   /// Undoes `concealing`; nil if the text refers to a secret that the file no longer has.
-  func revealing(_ text: String) -> String? {
+  package func revealing(_ text: String) -> String? {
     let whole: String = Self.replacing(entries.map { ($0.value, $0.reference) }[...], in: text[...])
     return whole.utf8.contains(Self.opening.utf8) ? nil : whole
   }
