@@ -10,7 +10,7 @@ UNITTEST = f"{sys.executable} -m unittest"
 OPTIONS = "--seed 1 --runs 8 --control off"
 HEAD = "import os, random, unittest\nclass T(unittest.TestCase):\n    def test_adds(self): assert 1 + 1 == 2\n"
 BYTES = HEAD + "    def test_rare(self): assert os.urandom(1)[0] % 64\n"
-GENERATOR = HEAD + "    def test_rare(self): assert random.randrange(64)\n"
+GENERATOR = HEAD + "    def test_rare(self): assert random.randrange(150)\n"
 
 
 def by_name(answer):

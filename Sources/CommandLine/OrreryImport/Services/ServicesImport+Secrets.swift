@@ -1,5 +1,6 @@
 import OrreryImages
 import OrreryLinux
+import OrreryPlatform
 import OrreryServers
 import OrreryUserFiles
 import Scenarios
@@ -64,8 +65,11 @@ extension ServicesImport {
         found += NamedSecret.all(inCommand: scenario[role + key]?.scalars ?? [])
       }
     }
-    return found.first {
-      FileSecrets.isExposed($0.value) && !$0.value.has(WorkflowJob.placeholder)
+    return found.first { secret in
+      // A value that is too plain to be a secret does not become one by its spelling in a URL.
+      let value: String = secret.value.removingPercentEncoding ?? secret.value
+      return FileSecrets.isExposed(value) && !value.has(WorkflowJob.placeholder)
+        && (value == secret.value || !NamedSecret.all(in: value, named: secret.name).isEmpty)
     }?.name
   }
 }

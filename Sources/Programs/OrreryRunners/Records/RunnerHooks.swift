@@ -55,7 +55,7 @@ enum RunnerHooks {
     end
 
     main = send = nil
-    attempts, classes = {}, {}
+    attempts, classes, seeds = {}, {}, []
     laps = File.exist?(path = "\#(SuitePlan.folder)/laps") ? File.read(path).to_i : 1
     say = lambda do |*fields|
       line = fields.map { |field| field.to_s.b[0, 8000].tr("\t\n", "  ") }.join("\t")
@@ -84,6 +84,7 @@ enum RunnerHooks {
       define_method(:start) do
         unless main || ENV["\#(nested)"]
           main, send, ENV["\#(nested)"] = self, open.call("Minitest"), "1"
+          seeds << Random.seed if laps > 1
           say.call("started", 0, "\#(TestRecord.overlapping)")
         end
         super()
@@ -103,6 +104,8 @@ enum RunnerHooks {
         (laps - 1).times do
           break unless klass.is_a?(Class) && result.passed?
           say.call("lap", 1, "", name)
+          # Minitest seeds `rand` with its order, which is fixed here. A seed of the test's own stays.
+          seeds[1] = srand && Random.seed if seeds.include?(Random.seed)
           result = klass.new(result.name).run
         end
         super(result)
