@@ -1,6 +1,5 @@
 import OrreryImages
 import OrreryLinux
-import OrreryPlatform
 import OrreryServers
 import OrreryUserFiles
 import Scenarios
@@ -65,11 +64,15 @@ extension ServicesImport {
         found += NamedSecret.all(inCommand: scenario[role + key]?.scalars ?? [])
       }
     }
-    return found.first { secret in
-      // A value that is too plain to be a secret does not become one by its spelling in a URL.
-      let value: String = secret.value.removingPercentEncoding ?? secret.value
-      return FileSecrets.isExposed(value) && !value.has(WorkflowJob.placeholder)
-        && (value == secret.value || !NamedSecret.all(in: value, named: secret.name).isEmpty)
-    }?.name
+    return found.first(where: Self.isExposed)?.name
+  }
+
+  private static func isExposed(_ secret: NamedSecret) -> Bool {
+    guard FileSecrets.isExposed(secret.value), !secret.value.has(WorkflowJob.placeholder) else {
+      return false
+    }
+    // A value that is too short to be a secret does not become one by its escapes in a URL.
+    let unescaped: String = secret.value.replacing(/%[0-9A-F]{2}/, with: "%")
+    return unescaped == secret.value || !NamedSecret.all(in: unescaped, named: secret.name).isEmpty
   }
 }
