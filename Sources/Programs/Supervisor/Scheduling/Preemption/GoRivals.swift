@@ -74,7 +74,8 @@ struct GoRivals {
     return arePresent ? [] : exchange(&lifted, with: [])
   }
 
-  /// Go passes the record in the first register since version 1.17, and on the stack before; `Actor` explains its fields.
+  /// Go passes the record in the first register since version 1.17, and on the stack before.
+  /// `Actor` explains its fields.
   private mutating func noteRecord(by thread: TracedThread) -> Bool {
     let onStack: Int? = thread.read(Pointer(thread.registers.stack + 8))
     for case let record? in [thread.registers.general.first, onStack] {
