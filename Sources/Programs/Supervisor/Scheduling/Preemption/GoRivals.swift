@@ -75,6 +75,7 @@ struct GoRivals {
   }
 
   /// Go passes the record in the first register since version 1.17, and on the stack before.
+  ///
   /// `Actor` explains its fields.
   private mutating func noteRecord(by thread: TracedThread) -> Bool {
     let onStack: Int? = thread.read(Pointer(thread.registers.stack + 8))
