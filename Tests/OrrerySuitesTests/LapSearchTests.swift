@@ -34,10 +34,14 @@ private final class FakeLaps: RerunPool, SuiteCommand {
       reruns: Reruns(on: self), draws: try #require(FakeSuite.draws), runs: 8, command: self)
     var search = LapSearch(
       of: [Self.cheap, Self.dear, Self.victim], areAll: true, after: seed, in: lab)
-    return search.run(
-      within: .init(wholeRun: .seconds(1), isEndless: false) {
-        max(.zero, .seconds(20) - self.spent)
-      })
+    let time = LapSearch.Time(wholeRun: .seconds(1), isEndless: false) {
+      max(.zero, .seconds(20) - self.spent)
+    }
+    var all = LapResults()
+    search.run(within: time) {
+      (all.tallies, all.findings) = (all.tallies + $0.tallies, all.findings + $0.findings)
+    }
+    return all
   }
 
   private func report(of run: ChangedRun) -> RerunReport {

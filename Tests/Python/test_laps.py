@@ -37,6 +37,33 @@ def test_a_generator_that_was_seeded_before_the_test_needs_the_earlier_laps(lab)
     assert "neighbouring" not in replay(lab, rare)
 
 
+def test_a_generator_that_the_clock_seeds_is_flaky_and_needs_no_earlier_lap(lab):
+    body = "    def test_rare(self): time.sleep(1); assert random.Random(int(time.time())).randrange(40)\n"
+    options = OPTIONS + " --date 2031-01-01 --pin time-of-day,date"
+    rare = by_name(run_suite(lab, {"test_it.py": "import time\n" + HEAD + body}, UNITTEST, options))["test_rare"]
+    assert rare["outcome"] == "flaky" and "seeded from the clock" in rare["cause"]["text"]
+    assert "earlier laps" not in rare["cause"]["text"] and "neighbouring" not in replay(lab, rare)
+
+
+POLLER = """import threading, time, unittest
+class T(unittest.TestCase):
+    def test_polls(self):
+        stop, seen = threading.Event(), []
+        def poll():
+            while not stop.is_set(): seen[:] = [" ".encode().decode() + str(len(seen))]
+        thread = threading.Thread(target=poll)
+        thread.start()
+        time.sleep(0.02)
+        stop.set()
+        thread.join()
+"""
+
+
+def test_a_thread_that_polls_in_python_lets_time_pass(lab):
+    answer = run_suite(lab, {"test_it.py": POLLER}, UNITTEST, "--seed 1 --runs 1 --control off --limit spin=2s")
+    assert (answer.code, by_name(answer)["test_polls"]["outcome"]) == (0, "always_passes")
+
+
 @pytest.mark.parametrize("body, lap", [
     ("calls = []\ndef check(): calls.append(1); assert len(calls) < 2\n", "twice"),
     ("calls = []\ndef check(): calls.append(1); assert len(calls) < 20\n", "lap 20"),
@@ -110,6 +137,12 @@ def test_pytest_renews_only_the_fixtures_of_the_test(lab):
 @needs("ruby")
 def test_minitest(lab):
     check_runner(lab, {"it_test.rb": MINITEST}, "ruby it_test.rb")
+
+
+@needs("ruby")
+def test_test_unit(lab):
+    source = MINITEST.replace("minitest/autorun", "test/unit").replace("Minitest::Test", "Test::Unit::TestCase")
+    check_runner(lab, {"it_test.rb": source}, "ruby it_test.rb")
 
 
 @needs("rspec")

@@ -18,8 +18,8 @@ extension NetworkStack {
   private static let portReuse: Ratio = .percent(25)
   /// The chance that a read or write which may be short is short.
   private static let shortening: Ratio = .percent(50)
-  /// No read of fewer bytes is shortened: many sound tests read a greeting at once, and no real network splits one.
-  private static let leastShortRead: Int = 32
+  /// TCP's default size of a segment. A read ends only where a segment could, so a small message stays whole.
+  private static let smallestSegment: Int = 536
   /// A write takes at least so many bytes, since Linux always has room for a page in a writable socket.
   private static let leastShortWrite: Int = 4_096
 
@@ -37,12 +37,13 @@ extension NetworkStack {
   /// Once the peer has closed, Linux has no short reads, and libuv relies on that.
   package func limit(ofRead room: Int, from connection: Connection) -> Int {
     let count: Int = min(room, connection.incoming.count)
-    guard quirks.shortensTransfers, count >= Self.leastShortRead, !connection.isMeasured,
+    guard quirks.shortensTransfers, count > Self.smallestSegment, !connection.isMeasured,
       !connection.hasFin, connection.state != .closed,
       case let draw = draw(), draw.happens(Self.shortening)
     else { return room }
     connection.announceInput()
-    return 1 + Int(draw.purpose(1).below(UInt64(count - 1)))
+    let cuts: UInt64 = UInt64((count - 1) / Self.smallestSegment)
+    return Self.smallestSegment * (1 + Int(draw.purpose(1).below(cuts)))
   }
 
   /// Returns how many bytes a non-blocking write takes at most; nil if it takes all that fit.

@@ -177,6 +177,26 @@ enum RunnerHooks {
       end
     end
 
+    # A further lap is a copy of the test, whose faults the runner takes for those of the first.
+    test_case = Module.new do
+      define_method(:run) do |result, *rest, &block|
+        next super(result, *rest, &block) unless main && block && Test::Unit::TestResult === result
+        fresh, left, faults = dup, laps - 1, result.faults.size
+        super(result, *rest) do |event, value|
+          while left > 0 && event == Test::Unit::TestCase::FINISHED && result.faults.size == faults
+            left -= 1
+            say.call("lap", 1, "", name)
+            own = Test::Unit::TestResult.new
+            fresh.dup.method(:run).super_method.call(own, *rest) {}
+            own.failures.each { |fault| result.add_failure(fault) }
+            own.errors.each { |fault| result.add_error(fault) }
+          end
+          block.call(event, value)
+        end
+      end
+      ruby2_keywords(:run) if respond_to?(:ruby2_keywords, true)
+    end
+
     patches = {
       "RSpec::Core::ConfigurationOptions" => rspec, "Minitest::CompositeReporter" => minitest,
       "Test::Unit::UI::TestRunnerMediator" => test_unit,
@@ -185,6 +205,7 @@ enum RunnerHooks {
     TracePoint.new(:end) do |point|
       name = name_of.bind(point.self).call
       point.self.prepend(patches.delete(name)) if patches.key?(name)
+      point.self.prepend(test_case) if name == "Test::Unit::TestCase" && laps > 1
       point.self.include(instances) if name == "Minitest::Test"
       point.self.singleton_class.prepend(selection) if name == "Minitest::Test" && wanted
     end.enable

@@ -27,12 +27,16 @@ FIRST_OFFERS: int = 10_000
 HOT_HITS: int = 1_000
 HIT_COST: int = 8  # In calls, of which tracing sees a bounded number.
 THREAD_BUDGET: int = 50_000
+BUSY_EVENTS: int = 16_384  # They natively take a few milliseconds.
+FREE_PAUSES: int = 8  # The events before so many pauses after the start of a thread cost no budget.
 RESUMABLE: int = 0x2a0  # The flags of generators and coroutines.
 FOREIGN_STARTS: tuple[str, ...] = (os.path.dirname(os.__file__) + "/", "/orrery/", "<frozen ", "<orrery>")
 FOREIGN_FOLDERS: set[str] = {"site-packages", "dist-packages", "_pytest", "pluggy", "coverage", "orrery_sim"}
 
 state: int = int.from_bytes(urandom(8), "little")
 budget: int = 600_000
+events: int = 0
+free_pauses: int = 0
 offers: int = 0
 starts: int = 0
 threads: set[object] = set()  # A token for each but the first.
@@ -90,9 +94,11 @@ def tires(frame: FrameType) -> bool:
 
 def goes_on() -> bool:
     """Pays for one event, or else detaches until another thread starts."""
-    global budget
+    global budget, events, free_pauses
     if threads and budget > 0:
-        budget -= 1
+        budget, events = budget - 1, events + 1
+        if events % BUSY_EVENTS == 0 and access(b"/orrery/site/busy", 0) and free_pauses:
+            budget, free_pauses = budget + BUSY_EVENTS, free_pauses - 1
         return True
     watcher.detach()
     return False
@@ -271,7 +277,7 @@ atexit.register(watcher.detach)
 
 
 def start_thread(start: Any, function: Any, /, *arguments: Any, **options: Any) -> Any:
-    global budget, starts
+    global budget, starts, free_pauses
     token: object = object()
 
     def run(*values: Any, **named: Any) -> None:
@@ -285,7 +291,7 @@ def start_thread(start: Any, function: Any, /, *arguments: Any, **options: Any) 
 
     if not threads:
         access(b"/orrery/site/", 0)  # This may be a fork.
-    starts += 1
+    starts, free_pauses = starts + 1, FREE_PAUSES
     if draw(starts) < FIRST_HITS:
         budget = max(budget, THREAD_BUDGET)
     threads.add(token)

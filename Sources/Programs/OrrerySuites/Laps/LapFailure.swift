@@ -8,7 +8,8 @@ import Supervisor
 /// Laps share their process, so a test may fail because of what earlier ones left, which its users may never see. It is
 /// flaky in two cases:
 ///
-/// * The failing lap also fails alone. Stalls and random bytes are keyed by the lap, so that they come again.
+/// * The failing lap also fails alone. Stalls and random bytes are keyed by the lap, so that they come again,
+///   and the clock can be set to the time of that lap.
 /// * Without stalls, the first failing lap is far apart in different seeds. That is how chance behaves, as with a
 ///   generator that was seeded before the test, while something that piles up fails at about the same lap each time.
 struct LapFailure {
@@ -92,13 +93,29 @@ struct LapFailure {
   /// The verdict if a failing lap needs no earlier one.
   private func verdict(ofOnly sighting: Sighting) -> Verdict? {
     let only: ChangedRun = sighting.run.with { $0.choice.laps = sighting.lap...sighting.lap }
-    guard let again = self.sighting(in: only) else { return nil }
+    guard let again = self.sighting(in: only) else { return verdict(atTimeOf: sighting, in: only) }
     lab.reruns.beginSearch(allowing: SuiteFailures.rerunsPerSearch)
     var search: CauseSearch = CauseSearch(for: failure, failingIn: [only], passingIn: [], in: lab)
     var cause: FailureCause = search.run()
     // The whole seed does not show it, so a cause without a short name gets that of the lap.
     if cause.runName == nil { (cause.seed, cause.runName) = (only.seed, name(of: only)) }
     return .flaky(again.finding, cause)
+  }
+
+  /// The verdict if a lap that passes alone does fail once it has the time at which it ran after the earlier ones.
+  private func verdict(atTimeOf sighting: Sighting, in only: ChangedRun) -> Verdict? {
+    let start = { (run: ChangedRun) in
+      self.lab.reruns.report(of: run)?.laps[self.test.name]?.lastStart
+    }
+    guard answer(of: only) == .passed, let late = start(sighting.run), let early = start(only),
+      late > early,
+      self.sighting(in: only.with { $0.choice.clockOffset = late - early }) != nil
+    else { return nil }
+    var cause: FailureCause = FailureCause(
+      "the time at which it runs, as with random numbers that are seeded from the clock",
+      kinds: [Variation.randomBytes, .laps].map(\.rawValue), seed: only.seed)
+    cause.runName = name(of: sighting.run.with { $0.choice.laps = 1...sighting.lap })
+    return .flaky(sighting.finding, cause)
   }
 
   /// The verdict if the failure needs no stall.

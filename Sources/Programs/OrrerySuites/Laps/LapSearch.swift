@@ -51,7 +51,6 @@ package struct LapSearch {
   private var hasAllTests: Bool
   private var seed: UInt64
   private var tallies: [TestName: LapTally] = [:]
-  private var findings: [(finding: Finding, cause: FailureCause)] = []
   private var examined: Int = 0
 
   /// Prepares laps for some tests, by their names in the log; `areAll` says that the suite runs no others.
@@ -63,21 +62,23 @@ package struct LapSearch {
   }
 
   /// Makes laps until each test has had about a thousand, or the time is over.
-  package mutating func run(within time: Time) -> LapResults {
+  ///
+  /// `tell` gets each finding at once, and at last the tallies.
+  package mutating func run(within time: Time, telling tell: (LapResults) -> Void) {
     let first: Int = min(
       Self.firstLaps, Int(time.left() / 2 / max(time.wholeRun, .milliseconds(1))))
-    var goesOn: Bool = first > 0 && make(first, lapsOf: candidates, inRuns: 1)
+    var goesOn: Bool = first > 0 && make(first, lapsOf: candidates, inRuns: 1, telling: tell)
     var later: ArraySlice<(laps: Int, runs: Int)> = Self.rounds[...]
     while goesOn, let round = later.popFirst() ?? (time.isEndless ? Self.rounds.last : nil) {
       // Half of the time is left for the cheapest tests.
       let share: Duration = time.left() / (later.isEmpty ? 1 : 2) / round.runs
       let (laps, tests): (Int, [TestName]) = affordable(round.laps, within: share)
-      goesOn = laps >= Self.fewestLaps && make(laps, lapsOf: tests, inRuns: round.runs)
+      goesOn =
+        laps >= Self.fewestLaps && make(laps, lapsOf: tests, inRuns: round.runs, telling: tell)
     }
     var results: LapResults = LapResults()
     results.tallies = tallies.values.sorted { $0.test < $1.test }
-    results.findings = findings
-    return results
+    tell(results)
   }
 
   /// The tests that can make some laps in a time, the most promising for its cost first; fewer laps if none can.
@@ -99,7 +100,9 @@ package struct LapSearch {
   }
 
   /// Makes one round; returns false if no other should follow.
-  private mutating func make(_ count: Int, lapsOf tests: [TestName], inRuns number: Int) -> Bool {
+  private mutating func make(
+    _ count: Int, lapsOf tests: [TestName], inRuns number: Int, telling tell: (LapResults) -> Void
+  ) -> Bool {
     guard !tests.isEmpty else { return false }
     let isWhole: Bool = hasAllTests && tests.count == candidates.count
     let selected: [TestName] = isWhole ? tests : Array(tests.prefix(Self.mostSelected))
@@ -115,7 +118,7 @@ package struct LapSearch {
         return false
       }
       tally(report, of: count)
-      let hasFailures: Bool = takeFailures(of: run, in: report)
+      let hasFailures: Bool = takeFailures(of: run, in: report, telling: tell)
       let hasRepeated: Bool = count == 1 || report.laps.values.contains { $0.count > 1 }
       guard hasFailures || hasRepeated && !report.isUndecided else { return false }
     }
@@ -142,7 +145,9 @@ package struct LapSearch {
   }
 
   /// Finds out what the failures of a run mean, and gives their tests no more laps; returns whether there are any.
-  private mutating func takeFailures(of run: ChangedRun, in report: RerunReport) -> Bool {
+  private mutating func takeFailures(
+    of run: ChangedRun, in report: RerunReport, telling tell: (LapResults) -> Void
+  ) -> Bool {
     var failed: Set<TestName> = []
     let failures: [(failure: SuiteFailure, test: TestName)] = report.findings.compactMap {
       let failure: SuiteFailure = SuiteFailure($0, count: 1)
@@ -160,7 +165,10 @@ package struct LapSearch {
       let isPlain: Bool = twice?.signatures.contains(failure.signature) == true
       switch isPlain ? .repetition(LapFailure.wordsOfTwoLaps) : examine(failure, of: test, in: run)
       {
-      case .flaky(let finding, let cause): findings.append((finding, cause))
+      case .flaky(let finding, let cause):
+        var results: LapResults = LapResults()
+        results.findings = [(finding, cause)]
+        tell(results)
       case .repetition(let words): tallies[id, default: LapTally(of: id)].repetition = words
       case .undecided: tallies[id, default: LapTally(of: id)].isUndecided = true
       case .needsOtherTests: continue

@@ -107,8 +107,8 @@ struct CampaignLoop {
       !servers.edits.check()
     else { return }
     standing.note(run)
-    let aimed: [CampaignResult.Group] =
-      extent.laps?.aim(at: run, after: result).map { standing.note($0) } ?? []
+    var aimed: [CampaignResult.Group] = []
+    extent.laps?.aim(at: run, after: result) { aimed += standing.note($0) }
     let groups: [CampaignResult.Group] = header.review(of: standing.result).result.groups
     let own: [CampaignResult.Group] = aimed + groups.filter(\.example.isOfControlRun)
     results?.save(own.map { .init($0, replay: header.replay($0)) }, in: standing)
@@ -164,7 +164,7 @@ struct CampaignLoop {
         guard reason == nil else { return true }
         announce(servers.check(&standing))
         findNewCauses(recordingIn: results)
-        announce(makeLaps(isLast: false))
+        makeLaps(isLast: false, recordingIn: results, baseline: baseline)
         results?.saveIfDue(standing)
         return false
       },
@@ -175,7 +175,7 @@ struct CampaignLoop {
       })
     cost.end()
     announce(servers.check(&standing))
-    if reason == nil { announce(makeLaps(isLast: true)) }
+    if reason == nil { makeLaps(isLast: true, recordingIn: results, baseline: baseline) }
     progress.end(
       because: servers.edits.hasFound ? Self.edited : reason ?? "all runs have ended")
     if !servers.edits.hasFound { tellOfUnfinishedRun() }
@@ -194,16 +194,16 @@ struct CampaignLoop {
     }
   }
 
-  /// Makes the laps of `orrery test` if they are due, and returns their findings.
-  private mutating func makeLaps(isLast: Bool) -> [CampaignResult.Group] {
+  /// Makes the laps of `orrery test` if they are due.
+  private mutating func makeLaps(
+    isLast: Bool, recordingIn results: ResultsFile?, baseline: Baseline?
+  ) {
     let isOfLoad = { [extent] in extent.causes?.mayBeSensitiveToLoad($0) == true }
-    // After an edit, the laps have tested other code.
-    guard
-      let results = extent.laps?.make(
-        after: standing.result, isLast: isLast, unlessOfLoad: isOfLoad),
-      !servers.edits.check()
-    else { return [] }
-    return standing.note(results)
+    extent.laps?.make(after: standing.result, isLast: isLast, unlessOfLoad: isOfLoad) {
+      // After an edit, the laps have tested other code.
+      guard !servers.edits.check() else { return }
+      announce(standing.note($0), recordingIn: results, baseline: baseline)
+    }
   }
 
   /// Keeps the logs of a run that an interrupt has cut off, and says how to watch it.

@@ -120,7 +120,7 @@ struct TestSummary {
     context.print()
     text.write(
       "repeated",
-      lines: wrap("These fail only after an earlier lap, and do not fail the command:")
+      lines: wrap("These have failed only after an earlier lap, and do not fail the command:")
         + all.prefix(Self.mostNames).flatMap(wrap)
         + Self.rest(all.count - Self.mostNames, listedBy: "--json"), style: .caution)
   }

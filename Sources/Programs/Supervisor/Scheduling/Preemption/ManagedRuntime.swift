@@ -32,9 +32,12 @@ extension TracedProcess {
 /// application code.
 ///
 /// A hook reports that a thread has reached a point where it may be delayed by calling `access` on
-/// `/orrery/site/FUNCTION|FILE|LINE`.
+/// `/orrery/site/FUNCTION|FILE|LINE`. With `/orrery/site/busy` it reports that Python has computed for a while.
+/// That has to take virtual time, or a thread that polls a flag would keep the others from ever setting it.
 extension SimulatedKernel {
   private static let siteFolder: [UInt8] = Array("/orrery/site/".utf8)
+  /// About what the computing between two reports of `busy` takes natively.
+  private static let busyTime: Nanoseconds = .milliseconds(3)
   /// The system call that libc makes for `access`, and which of its arguments is the path.
   private static let access: (name: String, path: Int) =
     CallNumbers.hasOldCalls ? ("access", 0) : ("faccessat", 1)
@@ -55,6 +58,12 @@ extension SimulatedKernel {
     guard let function = parts.first else {
       noteRuntime(of: thread, isPreempted: true)
       return false
+    }
+    if parts == ["busy"] {
+      guard table.mayAct(besides: thread) else { return false }
+      thread.call?.result = 0
+      thread.stall(until: clock.now + Self.busyTime)
+      return true
     }
     let site: Site = Site(kind: .store, key: Digest(of: path).value, function: function) {
       parts.dropFirst().prefix(2).joined(separator: ":")

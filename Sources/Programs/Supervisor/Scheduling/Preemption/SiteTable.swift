@@ -42,6 +42,13 @@ final class SiteTable: Sendable {
     "sem_post", "exit",
   ]
 
+  /// The function of Rust's standard library into which an optimised build inlines the closure of a thread.
+  private static let rustThreadBody: String = "__rust_begin_short_backtrace"
+  /// The crates that Rust's standard library and test harness bring along.
+  private static let cratesOfRust: Set<String> = [
+    "test", "getopts", "hashbrown", "gimli", "addr2line", "object", "miniz_oxide", "rustc_demangle",
+  ]
+
   /// The length assumed for a file's last function, whose end no later symbol marks.
   private static let longestLastFunction: Int = 65_536
 
@@ -67,8 +74,12 @@ final class SiteTable: Sendable {
     if table.isGo || extents.count < table.own.count / 2 {
       extents = Self.extents(of: table.functions)
     }
+    let isRust: Bool =
+      !table.isGo && table.functions.contains { strstr($0.name, Self.rustThreadBody) != nil }
     let all: [(entry: CodeFunction, end: Int)] = extents.compactMap { extent in
-      Self.entry(at: extent.lowerBound, of: table, in: code).map { ($0, extent.upperBound) }
+      Self.entry(at: extent.lowerBound, of: table, in: code, isRust: isRust).map {
+        ($0, extent.upperBound)
+      }
     }
     bodies = Dictionary(all.map { ($0.entry.offset, $0) }) { $1 }
     entries = bodies.values.map(\.entry).sorted { $0.offset < $1.offset }
@@ -100,8 +111,11 @@ final class SiteTable: Sendable {
   /// Returns the function that begins at an offset, or nil if it is part of a runtime or a sanitizer and so gets no
   /// sites.
   ///
-  /// Templates of a standard library do get sites, since the program's closures are inlined there.
-  private static func entry(at offset: Int, of table: FunctionTable, in code: CodeFile)
+  /// Templates of C++'s standard library do get sites, since the program's closures are inlined there. Rust's tests are
+  /// not optimised, and run thousands of its library's functions; each call of one is a site in the caller.
+  private static func entry(
+    at offset: Int, of table: FunctionTable, in code: CodeFile, isRust: Bool
+  )
     -> CodeFunction?
   {
     let head: Int = code.number(Int.self, at: offset)
@@ -114,6 +128,8 @@ final class SiteTable: Sendable {
       table.isGo
       ? known.package == nil || known.name == "\(known.package ?? "").init"
       : known.name.hasPrefix("__")
+        || isRust && known.package.map(cratesOfRust.contains) != false
+          && strstr(known.name, rustThreadBody) == nil
     return isForeign ? nil : known
   }
 

@@ -1,4 +1,5 @@
 #if os(Linux)
+import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -11,7 +12,7 @@ extension TestStalls {
   /// The number of single steps after which probes give up looking for a long computation in a test.
   ///
   /// Go's scheduler reads the clock every few thousand instructions, so each probe would take all of its turns.
-  private static let mostProbeSteps: Int = 8_000
+  private static let mostProbeSteps: Int = 4_000
   /// The calls with which a lone thread meets time, a peer or chance, apart from waits that time out.
   private static let callsOfChance: [Int: TestUse.Touch] = {
     let timers: [Substring] = [
@@ -82,8 +83,8 @@ extension TestStalls {
     return probeSteps >= Self.mostProbeSteps
   }
 
-  func beginUse(of name: String, by thread: TracedThread, isStart: Bool) {
-    uses.append(TestUse(name: name, isStart: isStart))
+  func beginUse(of name: String, by thread: TracedThread, isStart: Bool, at now: ProgramInstant) {
+    uses.append(TestUse(name: name, isStart: isStart, start: now - .start))
     if startOfUse != nil { startOfUse = Self.realTime }
     (stops, probeSteps) = (0, 0)
     // Goroutines take turns without any system call, so only `GoRivals` can rule them out.

@@ -165,7 +165,7 @@ final class TestStalls {
     if conditions.sharesStart, uses.count == 1 { kernel.streams.step.hasBegunTests = true }
     if conditions.pausesAtTests, !isSubtest { kernel.streams.step.testStages.append(.test(name)) }
     if isStart, !isSubtest { beginLap(of: name, in: kernel) }
-    beginUse(of: name, by: thread, isStart: isStart)
+    beginUse(of: name, by: thread, isStart: isStart, at: kernel.clock.now)
     kernel.host?.sightings?.forgetLookups()
     label = name
     beginWindow(keyedBy: name, of: name, in: kernel)

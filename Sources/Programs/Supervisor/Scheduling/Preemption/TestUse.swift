@@ -1,3 +1,5 @@
+package import Determinism
+
 /// What one test has done from its beginning to that of the next, by which a campaign chooses the tests of later runs.
 package struct TestUse: Sendable {
   /// What a test can meet that differs between two of its runs on one machine.
@@ -11,6 +13,8 @@ package struct TestUse: Sendable {
   package let name: String?
   /// False if the test only goes on here, after others have had a turn.
   package var isStart: Bool = true
+  /// The virtual time since the start of its node.
+  package var start: Nanoseconds = .zero
   /// The number of system calls that the supervisor has trapped, which measures the cost alike on every machine.
   package internal(set) var calls: Int = 0
   /// The real time until its last trapped call, on which no run depends; zero unless the run has laps.

@@ -50,12 +50,10 @@ final class TestLaps {
   /// Makes the laps if they are due; `isLast` says that all runs have ended.
   func make(
     after result: CampaignResult, isLast: Bool,
-    unlessOfLoad isOfLoad: (CampaignResult.Group) -> Bool
-  )
-    -> LapResults?
-  {
+    unlessOfLoad isOfLoad: (CampaignResult.Group) -> Bool, telling tell: (LapResults) -> Void
+  ) {
     guard result.laps == nil, result.runs >= VariationRound.length, lowestSeed != .max else {
-      return nil
+      return
     }
     let spent: TimeInterval = Date().timeIntervalSince(began)
     let time: LapSearch.Time
@@ -68,28 +66,28 @@ final class TestLaps {
       // The starts of the runner are not charged, so cheap tests get the same laps on a busy machine.
       let each: Duration = .seconds(max(Self.leastSeconds, spent * Self.share / 2))
       time = LapSearch.Time(wholeRun: .zero, isEndless: false) { each }
-    case .afterRuns: return nil
+    case .afterRuns: return
     }
     let failed: [SuiteFailure] = result.groups.filter { !isOfLoad($0) }.map(SuiteFailure.init)
     let excluded: Set<TestName> = Set(failed.compactMap(\.unit))
     let all: [TestTally] = (result.judged[0].tally?.tests ?? []).filter { !$0.name.isEmpty }
     let tests: [TestName] = all.filter { $0.passed > 0 }.map { ($0.logName ?? $0.id).selectable }
       .filter { !excluded.contains($0) }
-    return search(tests, areAll: excluded.isEmpty, after: result, within: time)
+    search(tests, areAll: excluded.isEmpty, after: result, within: time, telling: tell)
   }
 
-  /// Seeks a seed for the tests that have failed only in a control run; nil if there are none.
-  func aim(at run: ControlRun, after result: CampaignResult) -> LapResults? {
+  /// Seeks a seed for the tests that have failed only in a control run.
+  func aim(at run: ControlRun, after result: CampaignResult, telling tell: (LapResults) -> Void) {
     let all: [TestTally] = result.judged[0].tally?.tests ?? []
     let index: TallyIndex = TallyIndex(of: all)
     let flaky: Set<Int> = Set(result.groups.map(\.example).flatMap(index.places))
     let tests: [TestName] = run.findings.flatMap(index.places)
       .filter { all[$0].passed > 0 && !flaky.contains($0) }.map { all[$0].logName ?? all[$0].id }
-    guard run.repetitions != nil, lowestSeed != .max, !tests.isEmpty else { return nil }
+    guard run.repetitions != nil, lowestSeed != .max, !tests.isEmpty else { return }
     // Other seeds than those of the earlier laps.
     lowestSeed &+= UInt64(VariationRound.length)
     let time: LapSearch.Time = Self.time(of: Self.secondsOfAim, wholeRun: 0, isEndless: true)
-    return search(tests, areAll: false, after: result, within: time)
+    search(tests, areAll: false, after: result, within: time, telling: tell)
   }
 
   private static func time(of seconds: TimeInterval, wholeRun: TimeInterval, isEndless: Bool)
@@ -102,14 +100,15 @@ final class TestLaps {
   }
 
   private func search(
-    _ tests: [TestName], areAll: Bool, after result: CampaignResult, within time: LapSearch.Time
-  ) -> LapResults {
+    _ tests: [TestName], areAll: Bool, after result: CampaignResult, within time: LapSearch.Time,
+    telling tell: (LapResults) -> Void
+  ) {
     let workers: RerunWorkers = RerunWorkers(of: file, jobs: jobs, labelled: "laps", in: context)
     defer { workers.finish() }
     let lab: CauseLab = CauseLab(
       reruns: Reruns(on: workers), draws: draws, runs: result.runs,
       command: TypedSuiteCommand(context.arguments))
     var search: LapSearch = LapSearch(of: tests, areAll: areAll, after: lowestSeed, in: lab)
-    return search.run(within: time)
+    search.run(within: time, telling: tell)
   }
 }
