@@ -34,7 +34,7 @@ package struct ImportCaller {
     CommandFailure(badInput: message(complaint, advice))
   }
 
-  func message(_ complaint: String, _ advice: [String]) -> String {
+  package func message(_ complaint: String, _ advice: [String]) -> String {
     let paragraphs: [String] = ["\(name): \(complaint)"] + advice.filter { !$0.isEmpty }
     let lines: [String] = paragraphs.flatMap {
       TextLayout.wrap("\(PrintableText($0))", width: Self.lineWidth)

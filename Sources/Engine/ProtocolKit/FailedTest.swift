@@ -2,9 +2,11 @@
 package struct FailedTest: Codable, Hashable, Sendable {
   /// What makes the failure of an ordinary test, which assumes healthy servers, a finding in a run with faults.
   package enum Verdict: String, Codable, Hashable, Sendable {
-    /// An assertion failed after a fault, and no error explains that.
+    /// The test failed after a fault, and no error explains that.
     case wrongAnswer = "wrong_answer"
-    /// The test failed when the suite ran again after the heal.
+    /// The test passed, but its writes differ from those without faults, as when one was applied twice.
+    case wrongWrite = "wrong_write"
+    /// The test failed against healthy servers, since a program has not recovered from a fault.
     case afterHeal = "after_heal"
   }
 
@@ -43,6 +45,8 @@ package struct FailedTest: Codable, Hashable, Sendable {
   package var status: TestResult.Status = .failed
   /// Nil unless the test is an ordinary one, and a fault or the heal came before its failure.
   package var verdict: Verdict?
+  /// True if an earlier test of the run has failed under a fault, and may have left data behind; otherwise nil.
+  package var followsInterruption: Bool?
   /// The number of tests that this stands for, if a run has more failures than get a finding of their own.
   package var furtherTests: Int?
   /// The features that Orrery refused while it ran; nil if its program met none, or if it is unknown when it ran.

@@ -81,6 +81,8 @@ package struct TestResult: Codable, Hashable, Sendable {
   package var fault: String?
   /// The failure of an ordinary test that faults account for, and that is therefore no finding; nil if it had none.
   package var expectedError: String?
+  /// What its traffic under a fault has shown that may be a mistake, but is no finding; nil if nothing.
+  package var warning: String?
 
   package init(_ name: String, in group: String = "", status: Status, message: String = "") {
     (self.name, self.group, self.status, self.message) = (name, group, status, message)

@@ -10,6 +10,10 @@ package enum TestBoundary: Equatable, Sendable {
   case continues(String)
   /// A test has ended; some runners report nothing else.
   case ends(String)
+  /// The fixtures of the announced test begin.
+  case setsUp
+  /// They are ready, and its body begins.
+  case isCalled
   /// The announced test has its outcome, and its teardown follows.
   case tearsDown
   /// A test or a group of tests without a name has ended.

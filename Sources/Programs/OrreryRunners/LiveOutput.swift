@@ -34,7 +34,7 @@ package struct LiveOutput: TestBoundaryReader {
   package mutating func read(_ bytes: [UInt8]) -> [TestBoundary] {
     guard bytes.first != RunnerSupport.recordMark else {
       let text: String = String(decoding: bytes.dropFirst(), as: UTF8.self)
-      return HookRecords.Line(text).flatMap { boundary(in: $0) }.map { [$0.clipped] } ?? []
+      return HookRecords.Line(text).map { boundaries(in: $0).map(\.clipped) } ?? []
     }
     var found: [TestBoundary] = []
     var rest: ArraySlice<UInt8> = bytes[...]
@@ -59,12 +59,14 @@ package struct LiveOutput: TestBoundaryReader {
     return found.isEmpty ? Self.progress(in: bytes[...]) : found
   }
 
-  private mutating func boundary(in line: HookRecords.Line) -> TestBoundary? {
+  private mutating func boundaries(in line: HookRecords.Line) -> [TestBoundary] {
     if !hooked.contains(line.runner) { hooked.append(line.runner) }
     switch line.record.kind {
-    case .began, .repeated, .lap: return .next(line.record.name)
-    case .passed, .failed: return Runners.all[line.runner] == Pytest.self ? .tearsDown : .advances
-    default: return nil
+    case .began, .repeated, .lap:
+      return [.next(line.record.name)] + (Runners.all[line.runner] == Pytest.self ? [.setsUp] : [])
+    case .called: return [.isCalled]
+    case .passed, .failed: return [.tearsDown]
+    default: return []
     }
   }
 
@@ -107,7 +109,7 @@ extension TestBoundary {
     case .pauses(let name): .pauses(clip(name))
     case .continues(let name): .continues(clip(name))
     case .ends(let name): .ends(clip(name))
-    case .tearsDown, .advances, .mayAdvance: self
+    case .setsUp, .isCalled, .tearsDown, .advances, .mayAdvance: self
     }
   }
 }

@@ -82,6 +82,14 @@ package struct SuiteOutcome {
     }
   }
 
+  /// Fails a test that its runner has passed.
+  package mutating func reject(_ test: FailedTest) {
+    failures.append(TestResults.Failure(test: test, assertion: nil, span: nil))
+    for index in tests.indices where test.isSubject(of: tests[index]) {
+      (tests[index].status, tests[index].message) = (.failed, test.message ?? "")
+    }
+  }
+
   /// Makes the tests' sources relative to the folder in which the command starts, and forgets those outside it.
   package mutating func relateSources(to folder: String) {
     for index in tests.indices {

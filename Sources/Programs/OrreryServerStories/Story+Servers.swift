@@ -76,6 +76,7 @@ extension ServerStory {
     let reason: String =
       switch failed?.verdict {
       case .wrongAnswer: "A fault may give a test an error, but must not give it a wrong answer."
+      case .wrongWrite: "A retry must not apply a write twice."
       case .afterHeal:
         "Once the faults have healed and the servers are ready, every test must pass again."
       case nil: "A test must pass under every fault of its scenario."

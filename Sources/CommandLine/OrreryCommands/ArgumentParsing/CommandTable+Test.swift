@@ -15,10 +15,20 @@ extension CommandSpecification {
         help: "Start servers on localhost: a list such as postgres,redis, or a scenario, "
           + "a Compose file or a GitHub workflow."),
       .value(
+        .host, "SERVICE", .text,
+        help:
+          "Give the tests the variables, folder and host names of this Compose service (default: one named test, or with --faults the only one built from your files)."
+      ),
+      .value(
+        .setup, "COMMAND", .text,
+        help:
+          "Run this shell command once before the tests, when the servers are ready, as for migrations."
+      ),
+      .value(
         .runs, "N", .integer(1...1_000_000),
         help:
           "Stop after this many runs. By default, stop within a minute, but not before 4 runs have "
-          + "ended, or 8 with --faults."),
+          + "ended. With --faults, go on for up to 2 minutes while requests are untested."),
       .value(.budget, "DURATION", .duration, help: "Stop after this time, such as 90s or 10m."),
       .value(.seed, "N", .seed, help: "The first seed; the others follow it."),
       .value(

@@ -109,6 +109,8 @@ extension OptionName<String> {
   static let consistency = OptionName("consistency")
   static let loneCompletions = OptionName("lone-completions")
   static let with = OptionName("with")
+  static let host = OptionName("in")
+  static let setup = OptionName("setup")
   static let date: OptionName = OptionName("date")
   static let test: OptionName = OptionName("test")
   static let faults: OptionName = OptionName("faults")

@@ -9,20 +9,21 @@ import Text
 
 /// The servers that `orrery test --with` starts around the user's test command.
 struct TestServices {
-  /// The part of a scenario that describes the servers, their network and the tests' variables.
-  let scenario: JSON5Value
+  let all: ServicesImport
 
   /// Imports the value of `--with`, which is a list of servers or the path of a file.
   init(_ text: String, for command: [String], in context: CommandContext) throws(CommandFailure) {
-    let services: ServicesImport = try ServicesImport(
-      text, around: command, for: ImportCaller(verb: "test", in: context)
+    let choice: ServiceChoice = ServiceChoice(
+      host: context.arguments[.host], setup: context.arguments[.setup],
+      isTried: context.arguments[.faults] != nil)
+    all = try ServicesImport(
+      text, around: command, choosing: choice, for: ImportCaller(verb: "test", in: context)
     ) { (path) throws(CommandFailure) in
       let file: ScenarioFile = try context.product.scenarioToInspect(path)
       return (file.path, file.experiment.programs?.folder)
     }
-    if let text = services.lackOfServices {
+    if let text = all.lackOfServices {
       throw CommandFailure(text, verdict: CommandVerdict(lacking: .serviceLeftOut, text))
     }
-    scenario = try services.scenarioWithoutSecrets()
   }
 }

@@ -18,31 +18,41 @@ struct Dockerfile {
   private(set) var copies: [Copy] = []
   /// Each `go build` of this and the earlier stages.
   private(set) var goBuilds: [GoProgram] = []
+  /// The files that `COPY` writes from here-documents.
+  private(set) var inlineFiles: [(target: String, text: String)] = []
   /// Whether this stage itself has set `command`, which an `ENTRYPOINT` then leaves in place.
   private var hasOwnCommand: Bool = false
+  private var shell: [String] = ["/bin/sh", "-c"]
+  /// The build arguments that this stage has declared, with their values.
+  private var arguments: [(name: String, text: String)] = []
 
   /// Reads the stage `target`, or else the last; `context` is the absolute path of the build context.
   init(
-    _ text: String, stage target: String?, arguments: [(name: String, text: String)],
+    _ text: String, stage target: String?, arguments given: [(name: String, text: String)],
     context: String
   ) {
+    let lexer: DockerfileLexer = DockerfileLexer(text)
     var (stages, name): ([(name: String, stage: Dockerfile)], String?) = ([], nil)
-    var defaults: [(name: String, text: String)] = []
-    for (verb, written) in Self.instructions(in: text) {
-      let rest: String =
-        ["CMD", "ENTRYPOINT", "RUN"].contains(verb)
-        ? written : expanding(written, with: defaults + arguments)
-      let words: [String] = Self.list(rest) ?? ShellWord.split(rest) ?? []
-      if verb == "ARG" {
-        defaults += Self.assignments(in: words)
-      } else if verb != "FROM" {
-        follow(verb, rest, words, in: context, after: stages)
+    for instruction in lexer.instructions {
+      // What precedes the first stage counts for each `FROM`, and for an `ARG` without a value.
+      let global: Dockerfile = stages.first?.stage ?? self
+      if instruction.verb == "ARG" {
+        for word in lexer.words(in: instruction.rest) {
+          let own: String = word.before("=") ?? word
+          let usual: String? =
+            word.after("=").map { lexer.value(of: $0, with: value) } ?? global.value(of: own)
+          if let text = given.last(where: { $0.name == own })?.text ?? usual {
+            arguments.append((own, text))
+          }
+        }
+      } else if instruction.verb != "FROM" {
+        follow(instruction, readBy: lexer, in: context, after: stages)
       } else if name != nil, name == target?.lowercased() {
         return
       } else {
         stages.append((name ?? "", self))
-        let operands: [String] = words.filter { !$0.hasPrefix("--") }
-        begin(from: operands.first ?? "", after: stages)
+        let operands: [String] = lexer.words(in: instruction.rest).filter { !$0.hasPrefix("--") }
+        begin(from: lexer.value(of: operands.first ?? "", with: global.value), after: stages)
         name = operands.count > 2 ? operands[2].lowercased() : "\(stages.count - 1)"
       }
     }
@@ -59,20 +69,44 @@ struct Dockerfile {
     (base, goBuilds, hasOwnCommand) = (parent?.base ?? image, builds, false)
   }
 
+  private func value(of name: String) -> String? {
+    (arguments + environment).last { $0.name == name }?.text
+  }
+
   private mutating func follow(
-    _ verb: String, _ rest: String, _ words: [String], in context: String,
+    _ instruction: DockerfileLexer.Instruction, readBy lexer: DockerfileLexer, in context: String,
     after stages: [(name: String, stage: Dockerfile)]
   ) {
-    let program: [String] = Self.list(rest) ?? ["/bin/sh", "-c", rest]
-    switch verb {
-    case "WORKDIR": workdir = path(words.first ?? ".")
+    let (rest, before): (String, Dockerfile) = (instruction.rest, self)
+    let expanded = { (word: String) -> String in lexer.value(of: word, with: before.value) }
+    let words: [String] = lexer.words(in: rest)
+    let program: [String] = Self.list(rest) ?? shell + [rest]
+    switch instruction.verb {
+    case "WORKDIR": workdir = path(expanded(rest))
+    case "SHELL": shell = Self.list(rest) ?? shell
     case "CMD": (command, hasOwnCommand) = (program, true)
     case "ENTRYPOINT": (entrypoint, command) = (program, hasOwnCommand ? command : [])
     case "ENV" where words.first?.contains("=") == false:
-      environment.append((words[0], words.dropFirst().joined(separator: " ")))
-    case "ENV": environment += Self.assignments(in: words)
-    case "COPY", "ADD": copy(words, from: context, after: stages)
-    case "RUN": goBuilds += GoProgram.all(in: words, from: copies.source(of: workdir) ?? context)
+      environment.append(
+        (expanded(words[0]), expanded(String(rest.dropFirst(words[0].count)).trimmed)))
+    case "ENV":
+      environment += words.compactMap { word in
+        word.before("=").map { (expanded($0), expanded(word.after("=") ?? "")) }
+      }
+    case "COPY", "ADD":
+      let options: [String] = words.prefix { $0.hasPrefix("--") }
+      let list: [String]? = Self.list(words.dropFirst(options.count).joined(separator: " "))
+      let all: [String] = (list.map { options + $0 } ?? words).map(expanded)
+      copy(all, from: context, after: stages)
+      for (name, text, expands) in instruction.documents {
+        let target: String = path(
+          all.last.map { $0.hasSuffix("/") || $0 == "." ? "\($0)/\(name)" : $0 } ?? name)
+        inlineFiles.append(
+          (target, expands ? lexer.value(of: text, with: before.value, isDocument: true) : text))
+      }
+    case "RUN":
+      goBuilds += GoProgram.all(
+        in: Self.list(rest) ?? words.map(expanded), from: copies.source(of: workdir) ?? context)
     default: break
     }
   }
@@ -84,7 +118,10 @@ struct Dockerfile {
     guard let written = operands.last else { return }
     let from: String? = words.first { $0.hasPrefix("--from=") }?.after("=")?.lowercased()
     let target: String = path(written)
-    for operand in operands.dropLast() {
+    let sources: [String] = operands.dropLast().flatMap {
+      from == nil ? Self.matches(of: $0, in: context) : [$0]
+    }
+    for operand in sources {
       let stage: Dockerfile? = stages.last { $0.name == from }?.stage
       // What an earlier stage has copied from the context comes along with the folder that holds it.
       copies += (stage?.copies ?? []).compactMap { copy in
@@ -99,7 +136,7 @@ struct Dockerfile {
       guard let source, UserPath.isFile(source) || UserPath.isFolder(source) else { continue }
       let isIntoFolder: Bool =
         UserPath.isFile(source)
-        && (written.hasSuffix("/") || written.hasSuffix(".") || operands.count > 2
+        && (written.hasSuffix("/") || written.hasSuffix(".") || sources != [operands[0]]
           || target == workdir)
       copies.append(
         (source, isIntoFolder ? "\(target)/\(source.fileName)".normalizedPath : target))
@@ -110,32 +147,17 @@ struct Dockerfile {
     (written.hasPrefix("/") ? written : "\(workdir)/\(written)").normalizedPath
   }
 
-  /// Replaces `$NAME`, `${NAME}` and `${NAME:-default}`; the last value of a name counts.
-  private func expanding(_ text: String, with arguments: [(name: String, text: String)]) -> String {
-    text.replacing(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/) { match in
-      (arguments + environment).last { $0.name == match.1 ?? match.2 ?? "" }?.text
-        ?? String(match.3 ?? "")
-    }
-  }
-
-  /// The instructions with their continuation lines joined, and without comments and the bodies of here-documents.
-  private static func instructions(in text: String) -> [(verb: String, rest: String)] {
-    var (all, pending, delimiter): ([(verb: String, rest: String)], String, Substring?) = (
-      [], "", nil
-    )
-    for line in text.split(whereSeparator: \.isNewline).map({ String($0).trimmed }) {
-      guard delimiter == nil else {
-        if line[...] == delimiter { delimiter = nil }
-        continue
+  /// The paths in the build context that a source with wildcards stands for.
+  private static func matches(of pattern: String, in context: String) -> [String] {
+    guard pattern.contains(where: "*?[".contains) else { return [pattern] }
+    return pattern.split(separator: "/").reduce(["."]) { folders, part in
+      folders.flatMap { folder -> [String] in
+        let names: [String] =
+          (try? FileManager.default.contentsOfDirectory(atPath: "\(context)/\(folder)")) ?? []
+        return (part == "." ? ["."] : names.sorted().filter { fnmatch(String(part), $0, 0) == 0 })
+          .map { "\(folder)/\($0)" }
       }
-      guard !line.hasPrefix("#"), !line.isEmpty else { continue }
-      pending += line.hasSuffix("\\") ? line.dropLast() + " " : line
-      guard !line.hasSuffix("\\") else { continue }
-      let verb: Substring = pending.prefix { !$0.isWhitespace }
-      all.append((verb.uppercased(), String(pending.dropFirst(verb.count)).trimmed))
-      (delimiter, pending) = (pending.firstMatch(of: /<<-?["']?([A-Za-z_]\w*)/)?.1, "")
     }
-    return all
   }
 
   /// The words of an instruction in the form of a JSON list; nil for the form of a shell.
@@ -143,10 +165,6 @@ struct Dockerfile {
     guard rest.hasPrefix("[") else { return nil }
     return (try? JSON5Parser.parse(SourceText(bytes: Array(rest.utf8), file: "Dockerfile")))?
       .scalars
-  }
-
-  private static func assignments(in words: [String]) -> [(name: String, text: String)] {
-    words.compactMap { word in word.before("=").map { ($0, String(word.dropFirst($0.count + 1))) } }
   }
 }
 

@@ -38,14 +38,19 @@ extension ServicesImport {
       $0.split(whereSeparator: \.isWhitespace)
     }
     .joined(separator: " ").replacing("$$", with: "$")
-    caller.note(
-      "no image of \(service.name) is built; "
-        + "running its command from \(folder == "." ? "the working folder" : folder), "
-        + "with your own runtime: \(command)"
-    )
+    if !isChoosable {
+      caller.note(
+        "no image of \(service.name) is built; "
+          + "running its command from \(folder == "." ? "the working folder" : folder), "
+          + "with your own runtime: \(command)"
+      )
+    }
     add(standIn: "\(service.name) ran with your own runtime (no image of it is built)")
     let lost: [String] =
       service.omissions + service.lostVolumes
+      + builder.buildArguments.filter { $0.text == nil }.map {
+        "the build argument \($0.name), which comes from a variable"
+      }
       + (builder.hasInterpolatedDockerfile ? ["dockerfile_inline, which uses variables"] : [])
     add(omissions: lost, of: service)
     return nil

@@ -2,6 +2,7 @@ import OrreryBase
 import OrreryImages
 import OrreryLinux
 import OrreryPlatform
+import Scenarios
 import Terminal
 import Text
 
@@ -125,13 +126,39 @@ struct UnbuiltService {
         .text(
           [here, service.project.folder].first { (folder + "/").hasPrefix($0 + "/") } ?? folder)
       ),
-      ("env", .object(of: environment.map { ($0.name, .text(translating($0.text))) })),
+      ("env", variables),
       ("after", .list(roles.map(JSON5Value.text))),
     ]
-    let kept: [(String, JSON5Value)] = service.keys.children.filter {
-      Self.keptKeys.contains($0.step)
+    return .object(
+      of: own + keys(named: Self.keptKeys) + placedFiles + (readiness.map { [("ready", $0)] } ?? [])
+    )
+  }
+
+  /// The keys that give a test program the service's variables and host names.
+  var keysOfTests: [(key: String, value: JSON5Value)] {
+    [("env", variables)] + keys(named: ["env_file", "extra_hosts"]) + placedFiles
+  }
+
+  private var variables: JSON5Value {
+    .object(of: environment.map { ($0.name, .text(translating($0.text))) })
+  }
+
+  private func keys(named names: [String]) -> [(key: String, value: JSON5Value)] {
+    service.keys.children.filter { names.contains($0.step) }.map { ($0.step, $0.value) }
+  }
+
+  /// The keys for its secrets and configs, and for the Dockerfile's here-documents; mounts are translated instead.
+  private var placedFiles: [(key: String, value: JSON5Value)] {
+    let own: [(String, JSON5Value)] = (service.keys[["files"]]?.children ?? []).filter { path, _ in
+      !copies.contains { $0.target == path }
     }.map { ($0.step, $0.value) }
-    return .object(of: own + kept + (readiness.map { [("ready", $0)] } ?? []))
+    let inline: [(String, JSON5Value)] = (dockerfile?.inlineFiles ?? []).reversed().map {
+      ($0.target, .object(of: [("content", .text($0.text.replacing("$", with: "$$")))]))
+    }
+    let files: JSON5Value = JSON5Value.object(of: own).filled(with: inline)
+    return files.children.isEmpty
+      ? []
+      : [("files", files)] + ServicesImport.disk(holding: files) + keys(named: ["secret_files"])
   }
 
   /// A health check whose program this machine lacks is left out, and the service's port then shows its readiness.
@@ -176,27 +203,34 @@ struct UnbuiltService {
       word.contains("/")
       ? [word.hasPrefix("/") ? word : "\(workdir)/\(word)"]
       : Self.programFolders.map { "\($0)/\(word)" }
+    if let (path, text) = dockerfile?.inlineFiles.last(where: {
+      places.map(\.normalizedPath).contains($0.target)
+    }) {
+      return Self.interpreter(of: Data(text.utf8)) + [path]
+    }
     if let path = places.compactMap({ copies.source(of: $0.normalizedPath) }).first(
       where: UserPath.isFile)
     {
       // A Dockerfile may make a script executable.
-      return MachinePath.isProgram(path) ? [path] : Self.interpreter(of: path) + [path]
+      return MachinePath.isProgram(path)
+        ? [path]
+        : Self.interpreter(of: FileManager.default.contents(atPath: path) ?? Data()) + [path]
     }
     let names: [String] = [word.fileName] + (word.fileName == "python" ? ["python3"] : [])
     let isOfProject: Bool = word.contains("/") && !word.contains("bin/")
     return isOfProject ? nil : names.first { MachinePath.path(ofProgram: $0) != nil }.map { [$0] }
   }
 
-  private static func interpreter(of script: String) -> [String] {
+  private static func interpreter(of script: Data) -> [String] {
     let line: String = String(
-      decoding: (FileManager.default.contents(atPath: script) ?? Data()).prefix { $0 != 10 },
+      decoding: script.prefix { $0 != 10 },
       as: UTF8.self)
     return line.following("#!").flatMap(ShellWord.split) ?? ["/bin/sh"]
   }
 
   /// Replaces in a word or a line of a shell each absolute path of the image that leads to a file of the project.
   private func translating(_ text: String) -> String {
-    text.replacing(#/(^|[\s=:'"])(/[\w.+-]+(?:/[\w.+-]+)*)/#) { match in
+    text.replacing(#/(^|:///|[\s=:'"])(/[\w.+-]+(?:/[\w.+-]+)*)/#) { match in
       let path: String = String(match.2)
       return match.1 + (copies.source(of: path) ?? (path == workdir ? folder : path))
     }
@@ -223,14 +257,27 @@ extension ComposeService {
       return nil
     }
     let text: String = try FileText.decode(Array(bytes))
-    let arguments: [(name: String, text: String)] = (written[["build", "args"]]?.children ?? [])
-      .compactMap { step, value in
-        guard let text = value.scalar, !text.contains("$") else { return nil }
-        return Int(step) == nil
-          ? (step, text) : text.before("=").map { ($0, String(text.dropFirst($0.count + 1))) }
-      }
     return Dockerfile(
-      text, stage: build[["target"]]?.scalar, arguments: arguments, context: buildContext)
+      text, stage: build[["target"]]?.scalar,
+      arguments: buildArguments.compactMap { name, text in text.map { (name, $0) } },
+      context: buildContext)
+  }
+
+  /// The arguments of its build; the text is nil for one that takes its value from the user's variables.
+  var buildArguments: [(name: String, text: String?)] {
+    var known: ComposeVariables = ComposeVariables(
+      inheriting: ComposeVariables.names(in: JSON5Writer.line(written)))
+    for path in project.variableFiles { _ = known.read(project.absolute(path)) }
+    return (written[["build", "args"]]?.children ?? []).compactMap { step, value in
+      guard let entry = value.scalar, let text = Int(step) == nil ? entry : entry.after("=") else {
+        return nil
+      }
+      let plain: String = ComposeVariables().expanding(text[...])
+      return (
+        Int(step) == nil ? step : entry.before("=") ?? "",
+        known.expanding(text[...]) == plain ? plain : nil
+      )
+    }
   }
 
   /// Whether Compose puts the value of a variable into the service's `dockerfile_inline`.

@@ -1,6 +1,8 @@
+import OrreryBase
 import OrreryImages
 import OrreryPlatform
 import OrreryServers
+import OrreryUserFiles
 import Supervisor
 package import Terminal
 import Text
@@ -69,9 +71,20 @@ package struct ComposeImport {
     try caller.refuse(
       services.flatMap { service in service.refusals.map { "\(service.name): \($0)" } },
       because: "nodes cannot have what these services ask for")
+    // The output of `docker compose config` is no file to keep, and its values have been turned back into references.
+    let file: String = paths.first(where: Self.isComposeFile) ?? ""
+    let written: [String] = services.map { JSON5Writer.line($0.keys) }
+    if !file.hasSuffix(".json"), let secrets = FileSecrets(at: file) {
+      for index in services.indices {
+        services[index].keys = try secrets.concealing(
+          in: services[index].keys, of: file, for: caller)
+      }
+    }
+    let hasSecrets: Bool = written != services.map { JSON5Writer.line($0.keys) }
     return ComposeScenario(
       project: project, servers: services.filter { $0.name != test },
-      test: services.first { $0.name == test }, lacksImages: sources.contains { $0.image == nil })
+      test: services.first { $0.name == test }, lacksImages: sources.contains { $0.image == nil },
+      secretSource: hasSecrets ? file.fileName : nil)
   }
 
   /// Looks for each Compose service's image in the given archives, or else in the user's container engine, such as

@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryImages
 import OrreryPlatform
 import OrreryUserFiles
@@ -82,7 +83,8 @@ struct ComposeProject {
     if let compose = Self.installedCompose {
       let command: [String] =
         compose + files.flatMap { ["-f", $0] } + chosen.flatMap { ["--env-file", $0] }
-      documents = try Self.documents(printedBy: command, selecting: choice, for: caller)
+      documents = try Self.documents(
+        printedBy: command, selecting: selection ?? ComposeSelection(profiles: ["*"]), for: caller)
     } else {
       documents = try ComposeReader(folder: folder, variableFiles: own, caller: caller)
         .documents(of: files, selecting: selection)
@@ -200,6 +202,13 @@ struct ComposeProject {
       for name in services.keys { _ = try services.required(name).peek() }
       return document
     }
+  }
+
+  /// The profiles that `COMPOSE_PROFILES` turns on, in the user's shell or in `.env`.
+  var profilesOfVariables: [String] {
+    var variables: ComposeVariables = ComposeVariables(inheriting: ["COMPOSE_PROFILES"])
+    for path in variableFiles { _ = variables.read(absolute(path)) }
+    return (variables["COMPOSE_PROFILES"] ?? "").split(separator: ",").map { String($0).trimmed }
   }
 
   var name: String { resolved[["name"]]?.scalar ?? "compose" }

@@ -7,7 +7,7 @@ import Text
 
 /// Reads a Compose file without `docker compose`, into the forms that `docker compose config` would print.
 ///
-/// It replaces variables and writes out the short forms of ports and volumes. It refuses whatever merges several files.
+/// It replaces variables and writes out the short forms of ports and volumes. It refuses `include` and `extends`.
 struct ComposeReader {
   /// The keys of a Compose service in which `${NAME}` is not replaced during the import, because Orrery replaces it
   /// each time it runs the service.
@@ -26,19 +26,31 @@ struct ComposeReader {
   let variableFiles: [String]
   let caller: ImportCaller
 
-  /// Parses the Compose file `files[0]` into JSON, with and without its variables replaced; more files are an error,
-  /// since only Compose can merge them.
+  /// Parses and merges Compose files into JSON, with and without their variables replaced.
   ///
   /// With a `selection` of profiles, the result is the project as Compose would start it: checked, named, and without
   /// the services of inactive profiles. With nil, all services stay for the caller to pick from.
   func documents(of files: [String], selecting selection: ComposeSelection?) throws(CommandFailure)
     -> ComposeProject.Documents
   {
-    let bytes: [UInt8] = try caller.read(files[0])
-    let roots: [YAMLNode] = try CommandFailure.rendering { () throws(ScenarioError) in
-      try YAMLParser.documents(in: SourceText(bytes: bytes, file: files[0]))
+    var roots: [YAMLNode] = []
+    for file in files {
+      let bytes: [UInt8] = try caller.read(file)
+      roots += try CommandFailure.rendering { () throws(ScenarioError) in
+        try YAMLParser.documents(in: SourceText(bytes: bytes, file: file))
+      }
+      // The parser drops tags.
+      guard
+        files.count == 1
+          || !String(decoding: bytes, as: UTF8.self).contains(/: +!(reset|override)\b/)
+      else {
+        throw caller.failure(
+          "\(file) has !reset or !override, which only docker compose reads", "install that")
+      }
     }
-    let document: JSON5Value = roots.first?.json { $0 } ?? .object(of: [])
+    let document: JSON5Value = roots.map { $0.json { $0 } }.reduce(.object(of: [])) {
+      Self.merging($1, into: $0)
+    }
     let extends: Bool = (document[["services"]]?.children ?? []).contains {
       $0.value[["extends"]] != nil
     }
@@ -46,16 +58,12 @@ struct ComposeReader {
       selection == nil
       ? "install that, or name the servers, as in --with postgres,redis"
       : "install that, or name a file with the output of docker compose config --format json"
-    guard document[["include"]] == nil, !extends, files.count == 1 else {
+    guard document[["include"]] == nil, !extends else {
       throw caller.failure(
-        "\(files[0]) has include, extends or an override file, which only docker compose reads",
+        "\(files[0]) has include or extends, which only docker compose reads",
         advice)
     }
     guard let selection else { return try documents(of: document) }
-    guard roots.count <= 1 else {
-      throw caller.failure(
-        "\(files[0]) has several YAML documents, which only docker compose merges", advice)
-    }
     try check(document, at: files[0])
     try selection.requireProfiles(in: document, for: caller)
     let all: ComposeProject.Documents = try documents(of: document)
@@ -198,7 +206,7 @@ struct ComposeReader {
   }
 
   /// Expands a volume of the form `TARGET` or `SOURCE:TARGET[:OPTIONS]` to Compose's long syntax.
-  private static func volume(_ text: String) -> JSON5Value {
+  static func volume(_ text: String) -> JSON5Value {
     let parts: [String] = text.split(separator: ":").map(String.init)
     var source: String = parts.count > 1 ? parts[0] : ""
     if source == "~" || source.hasPrefix("~/"), let home = UserEnvironment.value(of: "HOME") {

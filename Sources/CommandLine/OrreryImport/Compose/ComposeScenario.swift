@@ -25,6 +25,8 @@ package struct ComposeScenario {
   let test: ComposeService?
   /// Whether the container image of some Compose service was not found on this machine.
   package let lacksImages: Bool
+  /// The Compose file, if the scenario refers to secrets in it.
+  let secretSource: String?
 
   package var roleCount: Int { servers.count }
   package var testName: String? { test?.name }
@@ -120,7 +122,10 @@ package struct ComposeScenario {
         Self.replicaNames(of: servers)
       ),
     ]
-    return options.filter { !$0.value.children.isEmpty }.map {
+    let secrets: (comment: String, key: String, value: JSON5Value)? = secretSource.map {
+      ("Each run reads the values of ${ORRERY_SECRET_…} from this file.", "secrets_from", .text($0))
+    }
+    return (options.filter { !$0.value.children.isEmpty } + [secrets].compactMap(\.self)).map {
       "// \($0.comment)\n      \($0.key): \(Self.block($0.value, at: 6)),\n      "
     }.joined()
   }

@@ -37,7 +37,7 @@ extension ComposeService {
   }
 
   mutating func convertNetwork(among all: [ComposeService], isTest: Bool) {
-    convertNames(among: all, isTest: isTest)
+    convertNames(isTest: isTest)
     var owner: ComposeService = self
     while let next = all.first(where: { $0.name == owner.networkOwner && $0.name != owner.name }) {
       owner = next
@@ -53,8 +53,10 @@ extension ComposeService {
     convert(hosts: owner.resolved[["extra_hosts"]])
   }
 
-  private mutating func convertNames(among all: [ComposeService], isTest: Bool) {
-    let links: [[Substring]] = all.flatMap { $0.resolved[["links"]]?.scalars ?? [] }.map {
+  private mutating func convertNames(isTest: Bool) {
+    let links: [[Substring]] = (project.resolved[["services"]]?.children ?? []).flatMap {
+      $0.value[["links"]]?.scalars ?? []
+    }.map {
       $0.split(separator: ":")
     }
     var names: [String] =

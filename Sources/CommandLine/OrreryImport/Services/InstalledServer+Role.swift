@@ -1,3 +1,4 @@
+import OrreryBase
 import OrreryServers
 import OrreryUserFiles
 import Text
@@ -8,10 +9,13 @@ import Text
 extension InstalledServer {
   /// Shell code that runs the scripts in `/docker-entrypoint-initdb.d` as the official images do.
   ///
-  /// It needs a shell function `load` that takes SQL on stdin.
+  /// It needs the variable `client`, a command that takes SQL on stdin, and a function `load` that takes a file. A script
+  /// that is not executable is sourced, and may call the images' function `docker_process_sql`.
   private static let initialisation: String = """
-    for file in /docker-entrypoint-initdb.d/*; do case $file in *.sh) bash "$file";; \
-    *.sql) load <"$file";; *.sql.gz) gunzip <"$file" | load;; esac; done
+    for file in \(ServerSettings.initFolder)/*; do case $file in *.sh) if test -x "$file"; then "$file"; else \
+    client=$client bash -ec 'docker_process_sql() { $client "$@"; }; . "$0"' "$file"; fi;; *.sql) load "$file";; \
+    *.sql.gz) gunzip <"$file" >/tmp/load.sql; load /tmp/load.sql;; *.sql.xz) xzcat "$file" >/tmp/load.sql; load /tmp/load.sql;; \
+    *.sql.zst) zstd -dc "$file" >/tmp/load.sql; load /tmp/load.sql;; esac; done
     """
 
   /// Returns the JSON object that tells Orrery how to run this server: its setup and start commands, environment and
@@ -28,7 +32,12 @@ extension InstalledServer {
       ("inherit", words(["LD_LIBRARY_PATH"])), ("preemption", .flag(false)),
       ("env", .object(of: environment(with: settings).map { ($0.name, .text($0.text)) })),
     ])
-    return setup.isEmpty ? keys : keys.setting("setup", to: words(setup))
+    // A mounted configuration often names the folder that the image has for its data.
+    let hasDataFolder: Bool =
+      [.redis, .valkey].contains(kind) && !settings.mounts.isEmpty
+      && !settings.mounts.contains { $0.hasPrefix("/run/") }
+    let own: JSON5Value = hasDataFolder ? keys.setting("disk", to: words(["/data"])) : keys
+    return setup.isEmpty ? own : own.setting("setup", to: words(setup))
   }
 
   /// The text in the log that shows that the server is ready; nil if an open port is proof enough.
@@ -89,8 +98,12 @@ extension InstalledServer {
         "loopback_users = none", "default_user = \(settings.user)",
         "default_pass = \(settings.password)", "default_vhost = \(settings.database)",
       ]
+      let own = { (name: String) -> String in
+        settings.mounts.contains(where: "/etc/rabbitmq/\(name)".isPath)
+          ? "{ cat /etc/rabbitmq/\(name) 2>/dev/null || :; }" : ":"
+      }
       let script: String =
-        #"printf '%s\n' "$@" >rabbitmq.conf; umask 077; echo orrery >.erlang.cookie"#
+        #"{ printf '%s\n' "$@"; \#(own("rabbitmq.conf")); } >rabbitmq.conf; \#(own("enabled_plugins")) >plugins; test -s plugins || rm plugins; umask 077; echo orrery >.erlang.cookie"#
       return (Self.shell([script], with: lines), head)
     }
   }
@@ -102,12 +115,15 @@ extension InstalledServer {
       #"eval initdb --encoding UTF8 --locale C.UTF-8 "$5" -A trust -N --wal-segsize 1 '-U "$2"' data"#,
       "echo 'host all all all trust' >>data/pg_hba.conf",
       #"test "$3" = postgres || echo "$4" | postgres --single -F -D data postgres"#,
-      "test -d /docker-entrypoint-initdb.d || exit 0", "load() { psql -X -v ON_ERROR_STOP=1; }",
-      "pg_ctl -D data -o '-k /tmp -F' -w start", Self.initialisation, "pg_ctl -D data -w stop",
+      "test -d /docker-entrypoint-initdb.d || exit 0",
+      #"client="psql -X -v ON_ERROR_STOP=1"; load() { $client -f "$1"; }"#,
+      #"pg_ctl -D data -o "$6 -c listen_addresses= -D data -k /tmp -F" -w start"#,
+      Self.initialisation, "pg_ctl -D data -w stop",
     ]
     let values: [String] = [
       folder, settings.user, settings.database, "CREATE DATABASE \"\(name)\"",
       settings.value(of: ["POSTGRES_INITDB_ARGS"]) ?? "",
+      settings.arguments.map(\.shellQuoted).joined(separator: " "),
     ]
     let server: [String] =
       [folder + "/postgres", "-c", "shared_buffers=16MB"] + settings.arguments
@@ -133,8 +149,18 @@ extension InstalledServer {
       "CREATE USER IF NOT EXISTS \(user) IDENTIFIED BY \(quoted(settings.password));",
       "GRANT ALL ON \(name).* TO \(user);", "DROP USER root@localhost;",
     ]
+    let files: [String] = settings.mounts.filter { path in
+      path != ServerSettings.initFolder
+        && settings.honouredPaths.dropFirst().contains(where: path.isPath)
+    }
+    let includes: [String] = files.map {
+      "echo \("!include\($0.hasSuffix(".cnf") ? "" : "dir") \($0)".shellQuoted) >>/node/my.cnf"
+    }
     let options: [String] =
-      ["--no-defaults", "--character-set-server=utf8mb4", "--innodb-buffer-pool-size=32M"]
+      [
+        files.isEmpty ? "--no-defaults" : "--defaults-file=/node/my.cnf",
+        "--character-set-server=utf8mb4", "--innodb-buffer-pool-size=32M",
+      ]
       + (isMariaDB ? ["--innodb-log-file-size=8M"] : ["--performance-schema=off", "--mysqlx=off"])
       + settings.arguments
       + ["--datadir=/node/data", "--socket=/tmp/mysql.sock", "--pid-file=/tmp/mysql.pid"]
@@ -147,13 +173,16 @@ extension InstalledServer {
       #""$@" --skip-networking --init-file=/tmp/init.sql 2>/tmp/log & server=$!"#,
       "until grep -qs 'ready for conn' /tmp/log; do kill -0 $server || ! cat /tmp/log; sleep 0.1; "
         + "kill -0 $server; done",
-      #"load() { MYSQL_PWD=$password mysql --no-defaults -h localhost -u root "$database"; }"#,
+      #"export MYSQL_PWD=$password; client="mysql --no-defaults -h localhost -u root $database"; load() { $client <"$1"; }"#,
       Self.initialisation, "kill $server; wait $server",
     ]
     let values: [String] = [
       folder, settings.database, settings.rootPassword, statements.joined(separator: "\n") + "\n",
     ]
-    return (Self.shell(script, with: values + [path] + options), [path] + options)
+    return (
+      Self.shell(includes + script, with: values + [path] + options),
+      [path] + options + (settings.skipsGrants ? ["--skip-grant-tables"] : [])
+    )
   }
 
   /// Returns a command that runs lines of shell code; `values` become `$1` and so on, and thus need no quoting.

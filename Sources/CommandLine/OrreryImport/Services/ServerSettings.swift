@@ -1,5 +1,6 @@
 import OrreryBase
 import OrreryImages
+import OrreryPlatform
 import OrreryServers
 import OrreryUserFiles
 import Text
@@ -27,6 +28,13 @@ struct ServerSettings {
   /// Whether the Compose service's `entrypoint` or `command` starts something other than the server's executable, such
   /// as a shell script.
   private var hasOwnProgram: Bool = false
+  /// The paths at which the service has files of the project, apart from those of the server's data.
+  private(set) var mounts: [String] = []
+  /// What its Dockerfile copies to the paths that the installed server reads.
+  private(set) var copiedFiles: [(String, JSON5Value)] = []
+  private(set) var hasInitScript: Bool = false
+  /// Whether the installed server has to accept any password, since the real one is secret.
+  private(set) var skipsGrants: Bool = false
 
   init(of kind: UsualServer) { self.kind = kind }
 
@@ -48,6 +56,15 @@ struct ServerSettings {
     for path in (service.keys[["env_file"]]?.scalars ?? []).reversed() {
       all += (known.read(service.project.absolute(path)) ?? []).map { ($0.name, $0.text, false) }
     }
+    let files: [(step: String, value: JSON5Value)] = service.keys[["files"]]?.children ?? []
+    // The official images read NAME_FILE in place of NAME.
+    for (name, path, _) in all where name.hasSuffix("_FILE") {
+      let source: String? = files.first { $0.step == path }?.value.scalar.map(
+        service.project.absolute)
+      let text: String = String(
+        decoding: source.flatMap(FileManager.default.contents) ?? Data(), as: UTF8.self)
+      all.append((String(name.dropLast("_FILE".count)), text.trimmed, false))
+    }
     for (name, text, isLiteral) in all where value(of: [name]) == nil && !hidden.contains(name) {
       let isName: Bool = ["_USER", "_USERNAME", "_DB", "_DATABASE"].contains(where: name.hasSuffix)
       let isPublic: Bool = isLiteral || isName || kind == .kafka && KafkaImage.isPublic(name)
@@ -59,6 +76,27 @@ struct ServerSettings {
     commandLine = words.map { ComposeVariables().expanding($0[...]) }
     arguments = Array(commandLine.dropFirst(program == nil ? 0 : 1))
     if !words.allSatisfy(isLiteral) { hidden.append("command") }
+    // Bitnami's image makes an option of this variable.
+    if [.redis, .valkey].contains(kind), service.image.has("bitnami"),
+      case let name = "\(kind.rawValue.uppercased())_PASSWORD"
+    {
+      arguments += value(of: [name]).map { ["--requirepass", $0] } ?? []
+      if hidden.contains(name) { hidden.append("command") }
+    }
+    let copies: [Dockerfile.Copy] = ((try? service.dockerfile())?.copies ?? []).filter { copy in
+      honouredPaths.contains(where: copy.target.isPath)
+        || arguments.contains { $0.has(copy.target) }
+    }
+    copiedFiles = copies.map { ($0.target, .text(service.project.relative($0.source))) }
+    let sources: [(String, String)] =
+      files.map { ($0.step, service.project.absolute($0.value.scalar ?? "")) }
+      + copies.map { ($0.target, $0.source) }
+    mounts = sources.map(\.0).filter { !$0.contains(/^\/(data|bitnami|var\/lib)(\/|$)/) }
+    hasInitScript = sources.contains { target, source in
+      target.isPath(within: Self.initFolder)
+        && ([target] + ((try? FileManager.default.contentsOfDirectory(atPath: source)) ?? []))
+          .contains { $0.hasSuffix(".sh") }
+    }
     published = service.keys[["publish"]]?.scalars ?? []
     if let image = service.kafkaImage {
       broker = KafkaBroker(of: image, variables: variables, host: service.role)
@@ -130,12 +168,14 @@ struct ServerSettings {
   /// Prepares to run a locally installed server in place of a Compose service's missing image; returns the reason if
   /// that is impossible, or else nil.
   ///
-  /// PostgreSQL's password stops counting as withheld, since the installed server accepts any.
-  mutating func adaptToInstalledServer() -> String? {
-    // It takes any password.
-    if kind == .postgres { hidden.removeAll(where: passwordNames.contains) }
-    let needed: [String] = passwordNames + (isMySQL ? Self.rootPasswordNames : []) + ["command"]
-    if let name = hidden.first(where: needed.contains) { return Self.obstacle(hiding: name) }
+  /// The password of PostgreSQL or MariaDB stops counting as withheld, since the installed server can accept any.
+  mutating func adaptToInstalledServer(isMariaDB: Bool) -> String? {
+    let passwords: [String] = passwordNames + (isMySQL ? Self.rootPasswordNames : [])
+    skipsGrants = isMariaDB && hidden.contains(where: passwords.contains)
+    if kind == .postgres || skipsGrants { hidden.removeAll(where: passwords.contains) }
+    if let name = hidden.first(where: (passwords + ["command"]).contains) {
+      return Self.obstacle(hiding: name)
+    }
     if kind == .mongodb, !password.isEmpty { return "it has a root user" }
     let isFixed: Bool = [.mongodb, .rabbitmq].contains(kind) && !arguments.isEmpty
     return hasOwnProgram || isFixed ? "it has a command of its own" : nil
@@ -184,6 +224,12 @@ struct ServerSettings {
       }
     guard hidden.contains(where: (passwordNames + ["command"]).contains) else { return all }
     return all.filter { !["_URL", "_URI", "PASSWORD", "_PWD"].contains(where: $0.name.hasSuffix) }
+  }
+
+  /// Whether the server's own client library or tool reads a variable, and only for what its caller leaves open.
+  static func isOfClientLibrary(_ name: String) -> Bool {
+    name.hasPrefix("PG")
+      || ["MYSQL_HOST", "MYSQL_TCP_PORT", "MYSQL_PWD", "ETCDCTL_ENDPOINTS"].contains(name)
   }
 
   private static func escaped(_ text: String) -> String { FileSecrets.Spelling.inURL.of(text) }

@@ -15,9 +15,13 @@ extension ServicesImport {
   /// user's tests.
   ///
   /// If `chosen` is empty, it adds all that have no profile, except the tests and the usual dashboards.
-  mutating func add(_ project: ComposeProject, only chosen: [String]) throws(CommandFailure) {
+  mutating func add(_ project: ComposeProject, only chosen: [String], isOfWorkflow: Bool)
+    throws(CommandFailure)
+  {
+    if !isOfWorkflow { try chooseHost(among: project.servicesInStartOrder(for: caller)) }
     let all: [ComposeService] = try services(of: project, only: chosen)
     var kept: [ComposeService] = wanted(among: all, chosen: chosen)
+    (services, isChoosable) = (kept, choice.isTried && chosen.isEmpty)
     if project.folder != FileManager.default.currentDirectoryPath {
       options = options.setting("folder", to: .text(project.folder))
     }
@@ -28,9 +32,23 @@ extension ServicesImport {
       )
     }
     for var service in kept {
+      subject = service.role
+      defer { subject = nil }
       service.convert(from: service.image, among: kept, isTest: false)
       guard !service.hasImage, service.kind == nil, let builder = service.builder else {
-        try add(service, besides: kept)
+        do throws(CommandFailure) {
+          try add(service, besides: kept, inventingVariables: isOfWorkflow)
+        } catch {
+          // Whether the tests need it shows when they run.
+          guard isChoosable, kept.count > 1 else { throw error }
+          unstarted.append(
+            (
+              service.name,
+              service.kind == nil
+                ? "its image \(service.image) is not on this machine"
+                : "no installed server can replace it; name it in --with to see why"
+            ))
+        }
         continue
       }
       if let obstacle = add(unbuilt: service, builtBy: builder, among: kept) {
@@ -39,8 +57,6 @@ extension ServicesImport {
     }
     guard unstarted.isEmpty else { return startableServices = independent(among: kept, in: all) }
     guard !kept.isEmpty else { throw caller.failure("the file has no server to start") }
-    let names: JSON5Value = ComposeScenario.replicaNames(of: kept)
-    if !names.children.isEmpty { options = options.filled(with: [("hostnames", names)]) }
   }
 
   /// The names of the services that need none of the unstarted ones; `all` is in the order of their starts.
@@ -78,7 +94,7 @@ extension ServicesImport {
     return kept.filter(isFirst) + kept.filter { !isFirst($0) }
   }
 
-  /// Returns the Compose services named in `chosen`, or if that is empty all that have no profile, together with the
+  /// Returns the Compose services named in `chosen`, or if that is empty all whose profile is on or that have none, together with the
   /// services that they depend on.
   private func services(
     of project: ComposeProject, only chosen: [String]
@@ -88,19 +104,26 @@ extension ServicesImport {
       throw caller.failure(
         "the file has no service \"\(name)\"", "it has \(all.map(\.name).joined(separator: ", "))")
     }
-    var wanted: [String] =
-      chosen.isEmpty ? all.filter { $0.resolved[["profiles"]] == nil }.map(\.name) : chosen
+    let active: [String] = project.profilesOfVariables
+    let usual: [ComposeService] = all.filter { service in
+      service.name == choice.host || active.contains("*")
+        || service.resolved[["profiles"]]?.scalars.contains(where: active.contains) != false
+    }
+    var wanted: [String] = chosen.isEmpty ? usual.map(\.name) : chosen
     for service in all.reversed() where wanted.contains(service.name) {
       wanted += service.dependencies.map(\.name)
     }
     return all.filter { wanted.contains($0.name) }
   }
 
-  /// Adds one Compose service to the simulated servers, and gives the user's tests the variables, such as
-  /// `DATABASE_URL`, by which they find it.
+  /// Adds one Compose service to the simulated servers, and points the server's own clients to it.
+  ///
+  /// Any other variable, such as `DATABASE_URL`, could override a default of the project, which a Compose file relies on.
   ///
   /// `convert` must have been called on the service.
-  private mutating func add(_ service: ComposeService, besides all: [ComposeService])
+  private mutating func add(
+    _ service: ComposeService, besides all: [ComposeService], inventingVariables: Bool
+  )
     throws(CommandFailure)
   {
     var settings: ServerSettings? = service.kind.map { ServerSettings(of: $0, in: service) }
@@ -131,7 +154,9 @@ extension ServicesImport {
         keys = keys.setting("publish", to: .list([.text(usual)]))
       }
       let mapping: String? = keys[["publish"]]?.scalars.first { $0.hasSuffix(":" + settings.port) }
-      if let mapping { add(settings.variablesOfClients(at: String(mapping.prefix { $0 != ":" }))) }
+      let variables: [Variable] =
+        mapping.map { settings.variablesOfClients(at: String($0.prefix { $0 != ":" })) } ?? []
+      add(variables.filter { inventingVariables || ServerSettings.isOfClientLibrary($0.name) })
     }
     add(role: service.role, count: .integer(service.replicas), keys: keys)
   }
@@ -178,11 +203,18 @@ extension ServicesImport {
   {
     let server: InstalledServer = try InstalledServer(
       settings.kind, standingFor: service.image, for: caller)
-    if let obstacle = settings.adaptToInstalledServer() {
+    if let obstacle = settings.adaptToInstalledServer(isMariaDB: server.isMariaDB) {
       throw refusal(of: service, by: server.title, since: obstacle)
     }
-    noteSubstitute(server.title, for: service, isOfOtherProduct: server.isOfOtherProduct)
-    return server.keys(with: settings).filled(with: carriedKeys(of: service, losing: []))
+    noteSubstitute(
+      server.title, for: service,
+      isOfOtherProduct: server.isOfOtherProduct || service.isExtendedPostgres)
+    var own: ComposeService = service
+    let files: JSON5Value = (service.keys[["files"]] ?? .object(of: [])).filled(
+      with: settings.copiedFiles)
+    if !files.children.isEmpty { own.set("files", files) }
+    return server.keys(with: settings).filled(
+      with: carriedKeys(of: own, losing: settings.omissions))
   }
 
   /// Says why the installed server with that title cannot replace a service's image.
@@ -201,7 +233,9 @@ extension ServicesImport {
     _ title: String, for service: ComposeService, isOfOtherProduct: Bool = false
   ) {
     let isBuilt: Bool = service.resolved[["build"]] != nil
-    if isBuilt { add(omissions: ["its Dockerfile"], of: service) }
+    if isBuilt {
+      add(omissions: ["its Dockerfile, apart from the files that it copies"], of: service)
+    }
     let image: String = isBuilt ? service.plainBase ?? service.image : service.image
     let lack: String = service.platformError.map { "\(image): \($0)" } ?? "no image \(image) here"
     if !isOfOtherProduct, ComposeService.names(versionIn: title, by: image) {
@@ -229,9 +263,16 @@ extension ServicesImport {
   static func standInKeys(of keys: JSON5Value) -> [(String, JSON5Value)] {
     let kept: [String] = [
       "publish", "files", "aliases", "hostname", "after", "after_start", "network_of",
-      "extra_hosts",
+      "extra_hosts", "secret_files",
     ]
     return keys.children.filter { kept.contains($0.step) }.map { ($0.step, $0.value) }
+      + disk(holding: keys[["files"]])
+  }
+
+  /// The key that puts `/run/secrets` on the disk if it has some of these files, since `/run` starts empty without an image.
+  static func disk(holding files: JSON5Value?) -> [(key: String, value: JSON5Value)] {
+    files?.children.contains { $0.step.hasPrefix("/run/secrets/") } == true
+      ? [("disk", .list([.text("/run/secrets")]))] : []
   }
 }
 
@@ -242,9 +283,15 @@ extension ComposeService {
   /// An image that is built on such a server, with no command of its own, counts as that server.
   var kind: UsualServer? {
     if kafkaImage != nil { return usesKafkaTools ? nil : .kafka }
+    if isExtendedPostgres { return .postgres }
     // Other images with the name `kafka` take other variables.
     return [image, plainBase].compactMap { $0.flatMap { UsualServer(named: Self.product(of: $0)) } }
       .first { $0 != .kafka }
+  }
+
+  /// Whether its image is PostgreSQL with an extension, which the installed one may lack.
+  var isExtendedPostgres: Bool {
+    ["postgis", "pgvector", "timescaledb"].contains(Self.product(of: image))
   }
 
   /// The image on which its Dockerfile builds; nil if it has none, or one that sets a command.
@@ -273,7 +320,7 @@ extension ComposeService {
   }
 
   /// The service whose `build` makes this one's image, which is mostly itself; nil if the image is not the project's.
-  fileprivate var builder: ComposeService? {
+  var builder: ComposeService? {
     let all: [ComposeService] = (project.resolved[["services"]]?.children ?? []).map {
       ComposeService($0.step, of: project)
     }

@@ -38,6 +38,16 @@ package struct ServicesImport {
   private static let slowStartLimit: String = "120s"
 
   let caller: ImportCaller
+  let choice: ServiceChoice
+  /// The Compose services that are to start, in their order.
+  var services: [ComposeService] = []
+  /// Whether those are not the user's own choice, so that any may be left out which the tests do not need.
+  var isChoosable: Bool = false
+  var host: TestHost?
+  /// The role that is being added, to which the next remarks belong.
+  var subject: String?
+  /// The keys of the tests, such as `env`.
+  var clients: JSON5Value = .object(of: [("env", .object(of: []))])
   /// The cluster-wide options, such as `ready_within`, that become `system.options` in the generated scenario file;
   /// each server's own are in `programs`.
   var options: JSON5Value = .object(of: [])
@@ -51,7 +61,8 @@ package struct ServicesImport {
   private(set) var secrets: FileSecrets?
   private var roles: JSON5Value = .object(of: [])
   private var programs: JSON5Value = .object(of: [])
-  private var environment: JSON5Value = .object(of: [])
+  /// The texts of the options `stand_ins` and `not_carried_over`.
+  private var remarks: [(key: String, text: String, role: String?)] = []
 
   /// Reads the servers that `text`, the argument of `--with`, names: a list such as `postgres,redis`, or the path of a
   /// Compose file, GitHub workflow or Orrery scenario file.
@@ -59,9 +70,19 @@ package struct ServicesImport {
   /// After a colon, a path may have a list that chooses services, a job or values of a matrix, as in
   /// `compose.yaml:db,cache`.
   package init(
-    _ text: String, around command: [String], for caller: ImportCaller, loading load: ScenarioLoader
+    _ text: String, around command: [String], choosing choice: ServiceChoice,
+    for caller: ImportCaller, loading load: ScenarioLoader
   ) throws(CommandFailure) {
-    self.caller = caller
+    (self.caller, self.choice) = (caller, choice)
+    try read(text, around: command, loading: load)
+    guard choice.host == nil || host != nil else {
+      throw caller.failure("--in needs a Compose file in --with")
+    }
+  }
+
+  private mutating func read(_ text: String, around command: [String], loading load: ScenarioLoader)
+    throws(CommandFailure)
+  {
     let path: String = UserPath.isFile(text) ? text : String(text.prefix { $0 != ":" })
     let choices: [String] = text.dropFirst(path.count + 1).split(separator: ",").map(String.init)
     // A project may well have a script `redis`.
@@ -90,9 +111,10 @@ package struct ServicesImport {
       let (variables, omissions): ([Variable], [String]) = job.environment(of: command)
       add(variables)
       add(omissions: omissions)
-      try add(try job.project(), only: [])
+      try add(try job.project(), only: [], isOfWorkflow: true)
     } else if let root, root["services"] ?? root["include"] != nil {
-      try add(try ComposeProject([path], selecting: nil, for: caller), only: choices)
+      try add(
+        try ComposeProject([path], selecting: nil, for: caller), only: choices, isOfWorkflow: false)
     } else {
       throw caller.failure(
         "\(path) is no scenario, Compose file or GitHub workflow",
@@ -103,7 +125,13 @@ package struct ServicesImport {
   /// The result of the import, as part of the JSON of an Orrery scenario file: the servers, the network to them, and
   /// the tests' environment variables.
   var scenario: JSON5Value {
-    .object(of: [
+    let options: JSON5Value = remarks.reduce(options) { all, remark in
+      all.setting(
+        remark.key,
+        to: .list(
+          ((all[[remark.key]]?.scalars ?? []) + [remark.text]).withoutRepeats.map(JSON5Value.text)))
+    }
+    return .object(of: [
       (
         "system",
         .object(of: [
@@ -111,7 +139,7 @@ package struct ServicesImport {
           ("options", options.setting("programs", to: programs)),
         ])
       ), ("network", Self.loopback),
-      ("clients", .object(of: [("env", environment), ("must_connect", .flag(true))])),
+      ("clients", clients.setting("must_connect", to: .flag(true))),
     ])
   }
 
@@ -131,27 +159,55 @@ package struct ServicesImport {
       keys[["image"]] == nil ? keys : keys.setting("pull_policy", to: .text("never"))
     // A service that it depends on may not have been started.
     for key in ["after", "after_start"] where keys[[key]]?.children.isEmpty == false {
-      let started: [String] = (keys[[key]]?.scalars ?? []).filter(roleNames.contains)
+      let started: [String] = (keys[[key]]?.scalars ?? []).filter(
+        services.isEmpty ? { _ in true } : roleNames.contains)
       own = own.setting(key, to: .list(started.map(JSON5Value.text)))
     }
     programs = programs.setting(role, to: own)
   }
 
+  mutating func remove(roles names: [String]) {
+    let (counts, all): (JSON5Value, JSON5Value) = (roles.removing(names), programs)
+    (roles, programs) = (.object(of: []), .object(of: []))
+    remarks.removeAll { $0.role.map(names.contains) == true }
+    for (role, count) in counts.children {
+      let keys: JSON5Value = all[[role]] ?? .object(of: [])
+      add(
+        role: role, count: count,
+        keys: names.contains(keys[["network_of"]]?.scalar ?? "")
+          ? keys.removing(["network_of"]) : keys)
+    }
+  }
+
+  /// Lets a role start only when another is ready.
+  mutating func delay(_ role: String, until other: String) {
+    programs =
+      programs.changing([role]) {
+        $0.setting(
+          "after", to: .list((($0[["after"]]?.scalars ?? []) + [other]).map(JSON5Value.text)))
+      } ?? programs
+  }
+
+  var variableFiles: [String] { services.first?.project.variableFiles ?? [] }
+
+  /// Why each service that is not started cannot run here.
+  package var reasonsOfUnstarted: [String] { unstarted.map { "\($0.name): \($0.reason)" } }
+
   /// Adds environment variables, such as `DATABASE_URL`, for the user's test command; a variable that is already set
   /// keeps its value.
   mutating func add(_ variables: [Variable]) {
     for (name, text) in variables where Self.isSettable(name) {
-      environment = environment.filled(with: [(name, .text(text))])
+      clients = clients.changing(["env"]) { $0.filled(with: [(name, .text(text))]) } ?? clients
     }
   }
 
   /// Why there can be no verdict, with what the user can do; nil if all services start.
   package var lackOfServices: String? {
-    guard !unstarted.isEmpty else { return nil }
+    guard !unstarted.isEmpty, !isChoosable || roleNames.isEmpty else { return nil }
     let names: [String] = unstarted.map(\.name)
     let services: String = startableServices.joined(separator: ",")
     let choice: String = "\(ShellWord(sourceFile ?? "FILE")):\(services)"
-    var advice: [String] = unstarted.map { "\($0.name): \($0.reason)" }
+    var advice: [String] = reasonsOfUnstarted
     advice.append("run docker compose build " + names.joined(separator: " "))
     if !startableServices.isEmpty { advice.append("or test the rest: --with \(choice)") }
     return caller.message("inconclusive, since \(Sentence.list(names)) cannot be started", advice)
@@ -166,9 +222,7 @@ package struct ServicesImport {
   }
 
   private mutating func append(_ texts: [String], to key: String) {
-    guard !texts.isEmpty else { return }
-    let all: [String] = (options[[key]]?.scalars ?? []) + texts.map { "\(PrintableText($0))" }
-    options = options.setting(key, to: .list(all.withoutRepeats.map(JSON5Value.text)))
+    remarks += texts.map { (key, "\(PrintableText($0))", subject) }
   }
 
   /// Whether an environment variable may be copied from a Compose file or workflow into the simulation.

@@ -140,17 +140,13 @@ struct WorkflowJob {
 
   /// Replaces each GitHub expression `${{ … }}` in a text by its value; returns nil if one cannot be evaluated.
   ///
-  /// Only literals, names with a known value such as `matrix.version`, and `||` between those are supported.
+  /// Only what `WorkflowExpression` evaluates is supported, over names with a known value such as `matrix.version`.
   private func expanding(_ text: String) -> String? {
     var isKnown: Bool = true
     let result: String = text.replacing(/\$\{\{(.*?)\}\}/) { match -> String in
-      let terms: [Substring] = match.1.split(separator: "||").map(\.withoutBlanks)
-      let values: [String] = terms.compactMap { term in
-        term.wholeMatch(of: /'([^']*)'|([0-9.]+)/).map { String($0.1 ?? $0.2 ?? "") }
-          ?? value(of: String(term).replacing("[", with: ".").replacing(/[\]']/, with: ""))
-      }
-      isKnown = isKnown && !values.isEmpty && !match.1.contains(/&&|[=(!<>]/)
-      return values.first { !$0.isEmpty } ?? ""
+      let own: String? = WorkflowExpression.value(of: match.1, lookingUp: value)
+      isKnown = isKnown && own != nil
+      return own ?? ""
     }
     return isKnown ? result : nil
   }

@@ -80,13 +80,17 @@ package struct CampaignResult: Codable, Sendable {
   }
   /// The findings, by signature, in the order of their examples.
   package var groups: [Group] {
-    unsortedGroups.filter { $0.cause?.isBeyondTolerance != true }.sorted { $0.rank < $1.rank }
+    unsortedGroups.filter { $0.cause?.isBeyondTolerance != true && $0.cause?.isOfLeftovers != true }
+      .sorted { $0.rank < $1.rank }
   }
 
   /// The failures that need longer stalls than the user tolerates, which are listed apart and are no findings.
   package var loadSensitiveGroups: [Group] {
     unsortedGroups.filter { $0.cause?.isBeyondTolerance == true }.sorted { $0.rank < $1.rank }
   }
+
+  /// The failures that need the data which another test has left under its own fault; they are no findings either.
+  package var leftoverGroups: [Group] { unsortedGroups.filter { $0.cause?.isOfLeftovers == true } }
 
   /// Records what the failures with a signature need.
   mutating func note(_ cause: FailureCause, of signature: String) {

@@ -12,6 +12,8 @@ package struct FailureCause: Codable, Hashable, Sendable {
   package var stall: Int64?
   /// Whether the test fails only if it is stalled for longer than the user tolerates.
   package var isBeyondTolerance: Bool = false
+  /// True if the test fails only after a fault has interrupted another, which has left its data; otherwise nil.
+  package var isOfLeftovers: Bool?
   /// True if it is open whether the test fails within the tolerance too; nil otherwise.
   package var isUndecided: Bool?
   /// The other test that the failure depends on.

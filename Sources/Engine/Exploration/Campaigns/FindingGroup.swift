@@ -73,7 +73,9 @@ extension CampaignResult {
     /// That a test is only sensitive to load says nothing about its failures in the other runs.
     private static func stronger(_ one: FailureCause?, _ other: FailureCause?) -> FailureCause? {
       let all: [FailureCause] = [one, other].compactMap(\.self).sorted { $0.seed < $1.seed }
-      let flaky: [FailureCause] = all.filter { !$0.isBeyondTolerance && $0.isUndecided != true }
+      let flaky: [FailureCause] = all.filter {
+        !$0.isBeyondTolerance && $0.isUndecided != true && $0.isOfLeftovers != true
+      }
       let weak: FailureCause? =
         all.count == 2 ? all.first { $0.isUndecided == true } ?? all[0] : nil
       return flaky.first { !$0.kinds.isEmpty } ?? flaky.first ?? weak

@@ -37,6 +37,8 @@ package struct TestTally: Codable, Hashable, Sendable {
   package private(set) var expected: Int?
   /// The first such error, with its fault.
   package private(set) var expectedError: Failure?
+  /// The first warning about its traffic under a fault.
+  package private(set) var warning: Failure?
   /// The number of focused runs that have left the test out, which are not among those that skipped it.
   package private(set) var leftOut: Int?
   /// Why the test was skipped; of several reasons, the first in alphabetical order.
@@ -64,6 +66,7 @@ package struct TestTally: Codable, Hashable, Sendable {
     stalled = result.hasMetStall == true ? 1 : nil
     (faulted, expected) = (result.fault.map { _ in 1 }, result.expectedError.map { _ in 1 })
     expectedError = result.expectedError.map { Failure(message: $0, seed: seed, ordinal: ordinal) }
+    warning = result.warning.map { Failure(message: $0, seed: seed, ordinal: ordinal) }
   }
 
   package var id: TestName { TestName(name, in: group) }
@@ -114,6 +117,7 @@ package struct TestTally: Codable, Hashable, Sendable {
     (faulted, expected) = (sum(faulted, other.faulted), sum(expected, other.expected))
     expectedError = [expectedError, other.expectedError].compactMap(\.self)
       .min { $0.ordinal < $1.ordinal }
+    warning = [warning, other.warning].compactMap(\.self).min { $0.ordinal < $1.ordinal }
     skipReason = [skipReason, other.skipReason].compactMap(\.self).min()
     logName = [logName, other.logName].compactMap(\.self).min()
     source = [source, other.source].compactMap(\.self).min()

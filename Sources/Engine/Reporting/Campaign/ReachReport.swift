@@ -1,4 +1,4 @@
-import Exploration
+package import Exploration
 import OrreryBase
 import Terminal
 
@@ -22,15 +22,29 @@ package struct ReachReport {
   private let review: CampaignReview
   /// Over all scenarios.
   private let sums: [Outcome.NamedCount]
+  /// How many of a suite's distinct requests have had their faults; nil unless those were enumerated.
+  package let requests: RequestTrial.Coverage?
 
   package init(_ review: CampaignReview) {
     self.review = review
-    sums = ReachTally.sums(of: review.result.judged.flatMap { $0.reached?.counts ?? [] })
+    let all: [Outcome.NamedCount] = ReachTally.sums(
+      of: review.result.judged.flatMap { $0.reached?.counts ?? [] })
+    (sums, requests) = (
+      all.filter { !RequestTrial.isName($0.name) }, RequestTrial.coverage(by: all)
+    )
   }
 
   /// Nil if nothing was counted or expected.
   var counts: [String: Int]? {
-    sums.isEmpty ? nil : Dictionary(uniqueKeysWithValues: sums.map { ($0.name, $0.count) })
+    let ofRequests: [(String, Int)] =
+      requests.map {
+        [
+          ("writes", $0.writes), ("writes tested", $0.testedWrites), ("reads", $0.reads),
+          ("reads tested", $0.testedReads),
+        ]
+      } ?? []
+    return sums.isEmpty && requests == nil
+      ? nil : Dictionary(sums.map { ($0.name, $0.count) } + ofRequests) { $1 }
   }
 
   /// The measures that are not zero, such as `restarts 12`.
@@ -77,7 +91,9 @@ package struct ReachReport {
       scenario: judged.scenario, values: tally.undrawn.map(\.setting),
       checkers: tally.undrawn.flatMap(\.checkers).withoutRepeats.filter { !ran.contains($0) },
       runs_for_values: tally.undrawn.isEmpty ? nil : runs, faults: tally.idle.map(\.kind),
-      unreached: tally.counts.filter { $0.count == 0 || $0.name == ignored }.map(\.name))
+      unreached: tally.counts.filter {
+        ($0.count == 0 || $0.name == ignored) && !RequestTrial.isName($0.name)
+      }.map(\.name))
   }
 
   /// What is untested, for people.

@@ -27,7 +27,7 @@ struct RecordedRun {
 
   /// Returns the events of a record that was written at a line of the log.
   mutating func read(_ record: TestRecord, at line: Int, moment: Moment? = nil) -> [TestEvent] {
-    guard record.kind != .lap else { return [] }
+    guard record.kind != .lap, record.kind != .called else { return [] }
     let test: TestID = TestID(
       name: record.name, scope: record.number == 0 ? 0 : base + record.number)
     if !record.suite.isEmpty { suites.append((test.scope, record.suite)) }
@@ -51,7 +51,7 @@ struct RecordedRun {
     case .passed: new = [.passed(test)]
     case .failed: new = [failed]
     case .skipped: new = [.skipped(test, reason: record.message.isEmpty ? nil : record.message)]
-    case .started, .ended, .withdrawn, .lap: return []
+    case .started, .ended, .withdrawn, .lap, .called: return []
     }
     events += new
     let begins: Bool = record.kind == .began || record.kind == .repeated

@@ -12,6 +12,8 @@ struct TestRecord {
     case repeated
     /// A test that has begun makes a further lap, and its outcome will be that of its last.
     case lap
+    /// The fixtures of a test are ready, and its body begins.
+    case called
     /// An attempt has failed, and another follows.
     case retried
     /// The test is over without an outcome, and is not to blame for that.

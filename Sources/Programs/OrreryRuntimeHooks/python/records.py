@@ -86,6 +86,7 @@ class PytestRun:
             self.records.say("retried", self.name_of(nodeid), kind=getattr(report, "orrery_class", ""))
         elif report.passed and report.when == "setup":
             self.open[nodeid] = report.duration
+            self.records.say("called")
         elif report.passed and report.when == "teardown":
             if self.open.pop(nodeid, None) is not None:
                 self.records.say("withdrawn", self.name_of(nodeid))

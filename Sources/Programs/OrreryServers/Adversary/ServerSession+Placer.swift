@@ -4,7 +4,8 @@ extension ServerSession: PlacingHosts {
   /// Creates the nemesis that the scenario has chosen, and has the cluster report to that nemesis's monitor.
   func makePlacer(for scope: PlacerScope) -> any FaultPlacer {
     if case .production = scope.profile.nemesis,
-      let nemesis = PerTestNemesis(in: cluster, within: scope)
+      let nemesis: any FaultPlacer = EnumeratingNemesis(in: cluster, within: scope)
+        ?? PerTestNemesis(in: cluster, within: scope)
     {
       return nemesis
     }

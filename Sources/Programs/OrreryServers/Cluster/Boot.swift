@@ -146,6 +146,7 @@ struct Boot {
 
   private mutating func run(_ node: HostedNode) {
     let activity: NodeRunner.Activity = runner.run(node, at: now, wallClock: now + node.wallOffset)
+    cluster.episodes?.see(ofBoot: activity.step.segments, of: node)
     for segment in activity.step.segments {
       cluster.log.add(segmentOfBoot: segment, at: now)
       agenda.append((now + Self.latency, cluster[segment.recipient], .arrival(segment)))

@@ -68,6 +68,7 @@ extension ServerSession {
         case .failedLookup: .lookupsFailed
         case .newAddress: .movedNamesResolved
         }
+      if effect == .repliesLost { cluster.episodes?.traffic.loserOfReply = node.id }
       if effect != nil { cluster.episodes?.noteHit(by: strike.entry) }
       strikes.append(
         HostStrike(

@@ -20,7 +20,9 @@ extension ServerOptions {
           .init(name: name, nodes: others + nodes.filter { !others.contains($0) }))
       }
       guard let first = nodes.first else { continue }
-      for client in cluster.clients {
+      for client in cluster.clients
+        + zip(cluster.roles, programs).filter(\.1.seesPublishedPorts).flatMap(\.0.nodes)
+      {
         plan.layouts[client.denseIndex].forwards += program.published.map {
           NodeLayout.Forward(from: $0.local, toNode: first, port: $0.port)
         }
@@ -50,7 +52,9 @@ extension ServerOptions {
         }
       }
       for path in variableFiles ?? [] { _ = try read(path) }
-      if variableFiles != nil, program.isLikeContainer { programs[index].variables = variables }
+      if variableFiles != nil, program.isLikeContainer || program.isInService {
+        programs[index].variables = variables
+      }
       if let name = program.texts.compactMap({ programs[index].variables?.missingName(in: $0) })
         .first
       {
@@ -126,7 +130,7 @@ extension ServerProgram {
   /// The user's variables that those texts can use; a workspace inherits all, and the unused ones are no secrets.
   fileprivate var interpolatedNames: [String] {
     guard layout.workspace != nil else { return inherited ?? [] }
-    return serverWorkspace == nil
+    return serverWorkspace == nil && !isInService
       ? [] : texts.flatMap(ComposeVariables.names).filter((inherited ?? []).contains)
   }
 }

@@ -228,9 +228,13 @@ struct ServerOptions: Sendable {
           "a test runner takes the place of the drivers", hint: "remove the workload")
       }
     }
+    let isInService: Bool = try section.optional("service")?.text() != nil
     programs.append(
-      try ServerProgram(ofClient: &section, running: runner ?? http.map { _ in HTTPClient.command })
+      try ServerProgram(
+        ofClient: &section, running: runner ?? http.map { _ in HTTPClient.command },
+        hasWorkspace: isInService)
     )
+    programs[programs.count - 1].isInService = isInService
     _ = try section.optional("workspace")?.text()
     _ = try section.optional("substitute")?.words()
     programs[programs.count - 1].hasRunnerVariables =

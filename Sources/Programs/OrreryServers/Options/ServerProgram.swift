@@ -66,6 +66,10 @@ struct ServerProgram: Hashable, Sendable {
   var image: RoleImage?
   /// The key `workspace` of a server, which then stands for a container that is not built.
   var serverWorkspace: String?
+  /// Whether it is a test program with the key `service`, whose variables are written as in Compose.
+  var isInService: Bool = false
+  /// Whether it reaches the published ports on its own `localhost`, as the clients do.
+  var seesPublishedPorts: Bool = false
   var aliases: [String] = []
   /// The role whose network it shares.
   var networkOwner: String?
@@ -177,6 +181,8 @@ struct ServerProgram: Hashable, Sendable {
     leaderLine = try section.optional("leader")?.text()
     invariants = try section.optional("invariants")?.object(RoleInvariants.init) ?? invariants
     actions = try RoleActions(&section, of: nodes)
+    seesPublishedPorts = try section.value("published_on_localhost", default: .flag(false))
+      .boolean()
     published =
       try section.optional("publish")?.list { (port) throws(ScenarioError) in
         try port.publishedPort()
@@ -208,8 +214,14 @@ struct ServerProgram: Hashable, Sendable {
       return command(ofImage: written.map { interpolating($0, given) }, with: given, for: written)
     }
     var all: [Pair] = given
-    for pair in environment {
-      all.append(Pair(name: pair.name, text: substitution.apply(to: pair.text, with: all)))
+    for pair in setVariables {
+      let isOfCompose: Bool =
+        isInService && !substitution.variables.contains { pair.text.has("{\($0.name)}") }
+      all.append(
+        Pair(
+          name: pair.name,
+          text: isOfCompose
+            ? interpolating(pair.text, given) : substitution.apply(to: pair.text, with: all)))
     }
     return ServerCommand(
       written: written,
@@ -217,7 +229,7 @@ struct ServerProgram: Hashable, Sendable {
         ?? adjusted(
           written.map { substitution.apply(to: $0, with: all) }, isMain: written == command),
       environment: addingRunnerVariables(
-        to: ServerEnvironment.variables(inheriting: inherited)
+        to: ServerEnvironment.variables(inheriting: inherited) + fileEnvironment
           + all.map { "\($0.name)=\($0.text)" }), replies: replies)
   }
 
@@ -227,10 +239,6 @@ struct ServerProgram: Hashable, Sendable {
   )
     -> ServerCommand
   {
-    // That is how Compose passes a variable on, which stays unset if it is.
-    let own: [Pair] = environment.filter { pair in
-      pair.text != "${\(pair.name)-}" || variables.map { $0[pair.name] != nil } ?? true
-    }
     let first: [String] =
       image == nil
       ? ServerEnvironment.variables(inheriting: inherited)
@@ -239,7 +247,14 @@ struct ServerProgram: Hashable, Sendable {
       written: written ?? command, words: words.isEmpty ? [""] : words,
       environment: addingRunnerVariables(
         to: first + given.map { "\($0.name)=\($0.text)" } + fileEnvironment
-          + own.map { "\($0.name)=\(interpolating($0.text, given))" }), replies: replies)
+          + setVariables.map { "\($0.name)=\(interpolating($0.text, given))" }), replies: replies)
+  }
+
+  /// Without those that Compose only passes on, and that stay unset if they are.
+  private var setVariables: [Pair] {
+    environment.filter { pair in
+      pair.text != "${\(pair.name)-}" || variables.map { $0[pair.name] != nil } ?? true
+    }
   }
 
   private func adjusted(_ words: [String], isMain: Bool) -> [String] {

@@ -5,7 +5,7 @@ import OrreryTCP
 import ProtocolKit
 import Simulation
 
-/// The nemesis of the preset `production` for ordinary tests: it aims one fault into the requests of a test.
+/// The nemesis of the preset `production` for ordinary tests after their `FaultRounds`: it draws one fault for a test.
 ///
 /// Its choices depend on the seed and the test's name, and not on the tests before it. So the hundredth test meets as
 /// many faults as the first, and a rerun can leave out the faults of other tests. Only the thread of its run calls it.
@@ -24,14 +24,14 @@ final class PerTestNemesis: FaultPlacer, @unchecked Sendable {
   /// Restarts are costly, so they have their usual share only in so many tests of a run.
   private static let mostRestartingTests: UInt64 = 16
   /// The tests are held for as long as a fault lasts; an outage must still outlast a few retries.
-  private static let longest: (waiting: Nanoseconds, outage: Nanoseconds) = (
+  static let longest: (waiting: Nanoseconds, outage: Nanoseconds) = (
     .milliseconds(250), .seconds(8)
   )
   /// The length of a pause after which a worker is a zombie: another has taken over its work, and it does not know.
   ///
   /// It outlasts Kafka's session of 45 s with the rebalance that follows, and the leases of 30 s that are usual
   /// elsewhere.
-  private static let takeover: Nanoseconds = .seconds(60)
+  static let takeover: Nanoseconds = .seconds(60)
   /// A replicated worker is paused so many times more often than the preset's rates say, since no other fault that fits
   /// into a test makes a zombie.
   private static let takeoverFactor: UInt64 = 4
@@ -85,7 +85,7 @@ final class PerTestNemesis: FaultPlacer, @unchecked Sendable {
     let isUnannounced: Bool = suite.options.count == 0
     // What precedes the first test, such as a migration, gets no fault.
     let isAllowed: Bool =
-      name.isEmpty == isUnannounced
+      name.isEmpty == isUnannounced && !suite.options.failing.contains(name)
       && cluster.options.machine?.faultedTests?.contains(name) != false
     let horizon: UInt64 = activity * (testCount == 1 ? 1 : dice.pick(from: Self.horizons))
     episode = suite.episodes.count

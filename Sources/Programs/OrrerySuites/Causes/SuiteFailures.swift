@@ -37,6 +37,9 @@ package struct SuiteFailures {
   /// How many overloaded seeds of a failure are run within the tolerance; unless it needs load, the first fails again.
   private static let seedsWithinTolerance: Int = 2
 
+  /// How many failing seeds are run with only the fault of the failed test, before its failure is put down to others.
+  private static let seedsWithOwnFault: Int = 3
+
   private let draws: MachineDraws
   /// The lowest seeds in which each signature has shown, apart for the runs with and without overload.
   private var failing: [String: (usual: [UInt64], overloaded: [UInt64])] = [:]
@@ -139,7 +142,7 @@ package struct SuiteFailures {
   /// within the tolerance, which serves all of its failures.
   private func standing(of failure: SuiteFailure, in lab: CauseLab) -> Standing {
     let (usual, overloaded): ([UInt64], [UInt64]) = failing[failure.signature] ?? ([], [])
-    guard usual.isEmpty else { return .flaky(usual.map(lab.run)) }
+    guard usual.isEmpty else { return standing(of: failure, from: usual.map(lab.run), in: lab) }
     precondition(!overloaded.isEmpty, "every failure comes from a run that was added")
     let originals: [ChangedRun] = overloaded.prefix(Self.seedsWithinTolerance).map(lab.run)
     let lighter: [ChangedRun] = originals.map { $0.with { $0.choice.allowsOverload = false } }
@@ -155,6 +158,25 @@ package struct SuiteFailures {
     let isOpen: Bool =
       unaccounted.contains(failure.signature) || lighter.allSatisfy { answer($0) == .undecided }
     return .settled(Self.load(in: overloaded[0], isOpen: isOpen, in: lab))
+  }
+
+  /// A test may fail from the data that an interrupted one has left, so its own fault must be enough for its failure.
+  private func standing(of failure: SuiteFailure, from starts: [ChangedRun], in lab: CauseLab)
+    -> Standing
+  {
+    guard failure.test?.followsInterruption == true, lab.command.faults == .aimed,
+      let name = failure.unit?.name
+    else { return .flaky(starts) }
+    for (place, start) in starts.prefix(Self.seedsWithOwnFault).enumerated() {
+      let answer: RerunAnswer? = lab.reruns.report(
+        of: start.with { $0.choice.faultedTests = [name] })?.answer(about: failure)
+      if answer == .sameFailure || answer == .undecided { return .flaky(Array(starts[place...])) }
+    }
+    var cause: FailureCause = FailureCause(
+      "it follows a test that a fault has interrupted, and its own fault is not enough",
+      kinds: [FailureCause.faultKind], seed: starts[0].seed)
+    cause.isOfLeftovers = true
+    return .settled(cause)
   }
 
   private static func load(in seed: UInt64, isOpen: Bool, in lab: CauseLab) -> FailureCause {
@@ -181,10 +203,15 @@ package struct SuiteFailures {
     let signatures: Set<String> = Set(ripe.map(\.signature))
     waiting.removeAll { signatures.contains($0.signature) }
     lab.runs = max(lab.runs, runCount)
-    let flaky: [Flaky] = ripe.filter { isOpen($0.signature) }.map { failure in
+    let flaky: [Flaky] = ripe.filter { isOpen($0.signature) }.compactMap { failure in
       var failure: SuiteFailure = failure
       failure.count = counts[failure.signature] ?? 1
-      return (failure, usualRuns(of: failure, in: lab))
+      lab.reruns.beginSearch(allowing: .max)
+      guard
+        case .flaky(let starts) = standing(
+          of: failure, from: usualRuns(of: failure, in: lab), in: lab)
+      else { return nil }
+      return (failure, starts)
     }
     explain(flaky, isFinal: false, in: lab, telling: tell)
   }

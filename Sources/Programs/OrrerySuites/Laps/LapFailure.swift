@@ -6,10 +6,10 @@ import Supervisor
 /// Decides by experiments whether a test that has failed in a lap is flaky, or only cannot be repeated.
 ///
 /// Laps share their process, so a test may fail because of what earlier ones left, which its users may never see. It is
-/// flaky in two cases:
+/// flaky in three cases:
 ///
-/// * The failing lap also fails alone. Stalls and random bytes are keyed by the lap, so that they come again,
-///   and the clock can be set to the time of that lap.
+/// * The failing lap also fails alone. Stalls and random bytes are keyed by the lap, so that they come again.
+/// * The failure moves to another lap if only the wall clock is set ahead.
 /// * Without stalls, the first failing lap is far apart in different seeds. That is how chance behaves, as with a
 ///   generator that was seeded before the test, while something that piles up fails at about the same lap each time.
 struct LapFailure {
@@ -36,6 +36,9 @@ struct LapFailure {
   private static let (patience, fewestLaps): (Int, Int) = (2, 64)
   /// Two first failing laps are about the same if they differ by at most the later one divided by this.
   private static let spreadDivisor: Int = 4
+
+  /// A prime number of seconds, so that no period of a test hides it.
+  private static let shift: Nanoseconds = .seconds(1_009)
 
   private let failure: SuiteFailure
   private let test: TestName
@@ -93,7 +96,7 @@ struct LapFailure {
   /// The verdict if a failing lap needs no earlier one.
   private func verdict(ofOnly sighting: Sighting) -> Verdict? {
     let only: ChangedRun = sighting.run.with { $0.choice.laps = sighting.lap...sighting.lap }
-    guard let again = self.sighting(in: only) else { return verdict(atTimeOf: sighting, in: only) }
+    guard let again = self.sighting(in: only) else { return verdict(byTimeOf: sighting) }
     lab.reruns.beginSearch(allowing: SuiteFailures.rerunsPerSearch)
     var search: CauseSearch = CauseSearch(for: failure, failingIn: [only], passingIn: [], in: lab)
     var cause: FailureCause = search.run()
@@ -102,19 +105,19 @@ struct LapFailure {
     return .flaky(again.finding, cause)
   }
 
-  /// The verdict if a lap that passes alone does fail once it has the time at which it ran after the earlier ones.
-  private func verdict(atTimeOf sighting: Sighting, in only: ChangedRun) -> Verdict? {
-    let start = { (run: ChangedRun) in
-      self.lab.reruns.report(of: run)?.laps[self.test.name]?.lastStart
+  /// The verdict if the failure leaves its lap when nothing changes but the whole seconds on the wall clock.
+  private func verdict(byTimeOf sighting: Sighting) -> Verdict? {
+    let run: ChangedRun = sighting.run.with { $0.choice.laps = 1...sighting.lap }
+    let later: ChangedRun = run.with {
+      ($0.choice.clockOffset, $0.choice.keepsUptime) = (Self.shift, true)
     }
-    guard answer(of: only) == .passed, let late = start(sighting.run), let early = start(only),
-      late > early,
-      self.sighting(in: only.with { $0.choice.clockOffset = late - early }) != nil
-    else { return nil }
+    guard answer(of: later) != .undecided, self.sighting(in: later)?.lap != sighting.lap else {
+      return nil
+    }
     var cause: FailureCause = FailureCause(
       "the time at which it runs, as with random numbers that are seeded from the clock",
-      kinds: [Variation.randomBytes, .laps].map(\.rawValue), seed: only.seed)
-    cause.runName = name(of: sighting.run.with { $0.choice.laps = 1...sighting.lap })
+      kinds: [Variation.randomBytes, .laps].map(\.rawValue), seed: run.seed)
+    cause.runName = name(of: run)
     return .flaky(sighting.finding, cause)
   }
 

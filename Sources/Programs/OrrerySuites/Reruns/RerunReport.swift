@@ -34,8 +34,6 @@ package struct RerunReport: Codable, Sendable {
   struct Laps: Codable, Sendable {
     /// How many it has begun.
     var count: Int = 0
-    /// The virtual time at which the last has begun.
-    var lastStart: Nanoseconds = .zero
     /// The real time of all, and that of the longest.
     var realTime: Duration = .zero
     var longest: Duration = .zero
@@ -104,7 +102,7 @@ extension RerunReport {
     for use in uses {
       guard let name = use.name, case let unit = TestName(name).selectable.name else { continue }
       var sum: Laps = laps[unit] ?? Laps()
-      if use.isStart, name == unit { (sum.count, sum.lastStart) = (sum.count + 1, use.start) }
+      if use.isStart, name == unit { sum.count += 1 }
       (sum.realTime, sum.longest) = (sum.realTime + use.realTime, max(sum.longest, use.realTime))
       sum.meetsChance = sum.meetsChance || use.dependsOnSchedule
       laps[unit] = sum

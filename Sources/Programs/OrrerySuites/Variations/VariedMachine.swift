@@ -174,8 +174,11 @@ package struct VariedMachine: Sendable {
   /// The names under which a campaign counts variations, so that it can say which ones no run has had.
   package var reach: (expected: [String], met: [String]) {
     // Most commands have no packages.
-    var expected: [String] = applicable.filter { $0 != .packages }.map(\.rawValue)
-    if let latestDate, CalendarEdges.areLimited(after: date.time, by: latestDate) {
+    // Under faults, nothing else is meant to vary.
+    var expected: [String] = applicable.filter { $0 != .packages && !conditions.pausesAtTests }.map(
+      \.rawValue)
+    if let latestDate, !expected.isEmpty, CalendarEdges.areLimited(after: date.time, by: latestDate)
+    {
       expected.append("dates after \(latestDate.day)")
     }
     let met: [String] = drawn.filter { $0.variation != .focus }.map(\.variation.rawValue)

@@ -64,6 +64,12 @@ extension Middlebox {
     at now: Int64
   ) -> Bool {
     let (fault, waited): (ConnectionFault, Int64) = (order.fault, now - (order.since ?? now))
+    // A fault that names the client's port is meant for that connection's next reply.
+    if fault.pick == 0, let port = fault.port, NetworkStack.ephemeralPorts.contains(port),
+      fault.request == nil
+    {
+      return true
+    }
     if let text = fault.request {
       guard request.contains(text) else { return false }
       guard fault.pick != 0 else { return true }

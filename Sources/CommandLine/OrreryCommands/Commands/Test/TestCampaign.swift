@@ -21,6 +21,8 @@ struct TestCampaign {
   private static let secondsOfCauses: TimeInterval = 52
   /// By this time such a campaign should have ended; until then it may complete its first round of variations.
   private static let secondsInAll: TimeInterval = 55
+  /// Under faults it goes on for so long while rounds are left, and its searches for causes end that much later too.
+  private static let secondsOfRounds: TimeInterval = 120
   /// It has at least this many runs, however slow they are: a calm one, and three that try most variations.
   private static let leastRunsWithoutFaults: Int = 4
   /// The most time in which such a campaign repeats its control run.
@@ -38,16 +40,26 @@ struct TestCampaign {
   private let base: String?
   /// Nil with `--control off`.
   private let control: TestControl?
+  /// Nil without `--faults`.
+  private let gate: FaultGate?
+  /// How many runs enumerate faults.
+  private let rounds: Int
 
-  init(_ context: CommandContext, date: String, base: String?, control: TestControl?) {
+  init(
+    _ context: CommandContext, date: String, base: String?, control: TestControl?, gate: FaultGate?
+  ) {
+    (self.gate, rounds) = (
+      gate,
+      context.arguments[.faults] == TestScenario.aimedPreset ? gate?.calm.rounds.count ?? 0 : 0
+    )
     (self.context, self.date, self.base, self.control) = (context, date, base, control)
     // The summary gives a replay command for each failure, and that command tells the story.
     self.context.presentation.tellsStories = false
   }
 
-  /// Each run has only a few faults, so those get a whole round.
+  /// Each run has only a few faults, so random ones need more runs.
   private var leastRuns: Int {
-    context.arguments[.faults] == nil ? Self.leastRunsWithoutFaults : Int(VariationRound.length)
+    gate == nil || rounds > 0 ? Self.leastRunsWithoutFaults : Int(VariationRound.length)
   }
 
   /// Runs the campaign of the scenario that `orrery test` has written, and reports its result.
@@ -94,8 +106,11 @@ struct TestCampaign {
     let hasRecord: Bool = try CampaignRunner.campaignToResume(options) != nil
     if options.seeds != nil || !hasRecord {
       if isDefault { options.reasonToStop = defaultReasonToStop }
+      gate?.announce(jobs: options.jobs)
       options.forecast =
-        TestForecast(
+        rounds > 0
+        ? nil
+        : TestForecast(
           of: options, runs: count,
           stoppingAfter: isDefault ? (Self.defaultSeconds, leastRuns) : nil
         ).sentence
@@ -106,7 +121,9 @@ struct TestCampaign {
     options.printsHeading = false
     options.testReplay = replayCommand
     options.causes = TestCauses(
-      of: file, jobs: options.jobs, endingAt: isDefault ? began + Self.secondsOfCauses : nil,
+      of: file, jobs: options.jobs,
+      endingAt: isDefault
+        ? began + Self.secondsOfCauses + (rounds > 0 ? Self.secondsOfRounds : 0) : nil,
       in: context)
     options.control = control
     if seconds != nil,
@@ -134,6 +151,10 @@ struct TestCampaign {
       return "no run could be judged"
     }
     let spent: TimeInterval = Date().timeIntervalSince(began)
+    if result.runs < rounds + Self.leastRunsWithoutFaults, rounds > 0 {
+      return spent < Self.secondsOfRounds
+        ? nil : "the default time is over; --runs or --for tests the other requests"
+    }
     // One more run and the control run each take about as long as the average one, or less.
     let isOver: Bool =
       result.runs >= VariationRound.length
@@ -142,7 +163,7 @@ struct TestCampaign {
   }
 
   var replayCommand: TestReplayCommand {
-    let options: [String] = [OptionName<String>.with, .faults].flatMap { option in
+    let options: [String] = [OptionName<String>.with, .host, .setup, .faults].flatMap { option in
       context.arguments[option].map { ["--\(option.text)", $0] } ?? []
     }
     let change: [String] = base.map { ["--changed", $0] } ?? []

@@ -28,9 +28,14 @@ struct TestCommand {
     var variations: TestVariations = try TestVariations(context)
     var control: TestControl? = try TestControl(context)
     let changed: ChangedTests? = try ChangedTests(context)
-    let base: JSON5Value = try servers()?.scenario ?? .object(of: [])
+    let services: TestServices? = try servers()
+    let base: JSON5Value =
+      try services.map { (services) throws(CommandFailure) in
+        try services.all.scenario(of: services.all.lineups[0])
+      } ?? .object(of: [])
     let runner: TestRunner = TestRunner(
-      of: context.arguments.words, with: TestScenario.environment(of: base), in: context)
+      of: (services?.all.wordsOfFolder ?? []) + context.arguments.words,
+      with: TestScenario.environment(of: base), in: context)
     let began: Date = Date()
     let prepared: TestRunner.Prepared = try runner.prepare()
     control?.building = prepared.building
@@ -39,23 +44,28 @@ struct TestCommand {
     let date: String =
       chosenDate ?? base[["system", "options", "date"]]?.scalar
       ?? TestDate.afterFiles(within: certificates, in: context)
-    var scenario: TestScenario = TestScenario(
-      of: prepared.simulated, named: context.arguments.words[0], on: date, around: base)
+    let make = { [context] (base: JSON5Value) in
+      TestScenario(
+        of: prepared.simulated, named: context.arguments.words[0], on: date, around: base)
+    }
+    let gate: FaultGate? = try gate(among: services, making: make)
+    var scenario: TestScenario = gate?.scenario ?? make(base)
     if let changed {
       variations.select(try selection(by: changed, of: scenario, isBuilt: prepared.isBuilt))
     }
     try variations.adoptRunName(for: scenario, in: context)
     var context: CommandContext = context
-    if let preset = context.arguments[.faults] {
-      let calm: CalmSuite = try addFaults(of: preset, to: &scenario)
-      context.caveats += calm.omissions.map { Caveat(.missingWork, $0) }
-      control?.note(length: calm.length)
+    if let preset = context.arguments[.faults], let gate {
+      scenario.addFaults(of: preset, lasting: gate.calm.length)
+      scenario.judgeAsOrdinary(by: gate.calm.section)
+      context.caveats += gate.caveats
+      control?.note(length: gate.calm.length)
     }
     // The faults are placed before this, so that a replay with fewer variations has the same ones.
     scenario.vary(by: variations.section(from: date, within: certificates))
     let path: String = try scenario.write()
     let campaign: TestCampaign = TestCampaign(
-      context, date: date, base: changed?.commit, control: control)
+      context, date: date, base: changed?.commit, control: control, gate: gate)
     if prepared.isBuilt {
       try BuildStamp.record(
         forScenarioAt: path, builtSince: began, by: campaign.replayCommand, in: context)
@@ -74,15 +84,17 @@ struct TestCommand {
       .map(\.selector)
   }
 
-  /// Runs the tests without faults first, to fit the faults to them.
-  private func addFaults(of preset: String, to scenario: inout TestScenario) throws(CommandFailure)
-    -> CalmSuite
+  /// Runs the tests without faults first, to fit the faults to them; nil without `--faults`.
+  private func gate(among services: TestServices?, making make: (JSON5Value) -> TestScenario)
+    throws(CommandFailure) -> FaultGate?
   {
-    scenario.vary(by: .object(of: []))
-    let calm: CalmSuite = try CalmSuite(of: scenario, seed: Self.calmSeed, in: context)
-    scenario.addFaults(of: preset, lasting: calm.length)
-    scenario.judgeAsOrdinary(by: calm.section)
-    return calm
+    guard context.arguments[.faults] != nil else { return nil }
+    guard let services else {
+      throw CommandFailure(
+        "\(Program.name) test: --faults needs servers to hit\n  add some, as in --with redis\n",
+        code: .usage)
+    }
+    return try FaultGate(of: services, in: context, making: make)
   }
 
   private func acceptArguments() throws(CommandFailure) {
@@ -100,6 +112,11 @@ struct TestCommand {
       let option = context.arguments.givenOptions.first(where: ["strict", "faults-in"].contains)
     {
       throw CommandFailure("\(Program.name) test: --\(option) needs --faults\n", code: .usage)
+    }
+    if context.arguments[.with] == nil,
+      let option = context.arguments.givenOptions.first(where: ["in", "setup"].contains)
+    {
+      throw CommandFailure("\(Program.name) test: --\(option) needs --with\n", code: .usage)
     }
     // `--jobs` is only an upper limit, which a single run meets.
     let ofCampaigns: [String] =

@@ -47,10 +47,19 @@ struct TestScenario {
 
   /// Returns the variables that a scenario, or a part of one, gives to the tests.
   static func environment(of base: JSON5Value) -> EnvironmentChange {
+    // Those of a service are meant for its tests, and not for their build.
     EnvironmentChange(
-      setting: (base[["clients", "env"]]?.children ?? []).map {
-        "\($0.step)=\($0.value.scalar ?? "")"
-      })
+      setting: (base[["clients", "service"]] == nil
+        ? base[["clients", "env"]]?.children ?? [] : []).map {
+          "\($0.step)=\($0.value.scalar ?? "")"
+        })
+  }
+
+  /// Whether any server may be the project's own, unlike an installed database and the job of `--setup`.
+  var hasOwnServices: Bool {
+    document[["system", "options", "programs"]]?.children.contains {
+      $0.value[["preemption"]]?.scalar != "false"
+    } == true
   }
 
   /// Sets what the seeds vary about the machine.

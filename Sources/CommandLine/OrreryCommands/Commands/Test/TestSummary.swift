@@ -55,6 +55,7 @@ struct TestSummary {
     }
     writeLoadSensitiveRows()
     writeRepetitions()
+    writeWarnings()
     writeExpectedErrors()
     let notes: [(label: String, sentences: [String])] = notes
     if !notes.isEmpty { context.print() }
@@ -65,7 +66,7 @@ struct TestSummary {
   }
 
   private static func label(of row: TestTable.Row) -> String {
-    row.verdict == .wrongAnswer
+    row.verdict == .wrongAnswer || row.verdict == .wrongWrite
       ? "wrong" : row.standing == .flaky && row.verdict == nil ? "flaky" : "fails"
   }
 
@@ -121,6 +122,19 @@ struct TestSummary {
     text.write(
       "repeated",
       lines: wrap("These have failed only after an earlier lap, and do not fail the command:")
+        + all.prefix(Self.mostNames).flatMap(wrap)
+        + Self.rest(all.count - Self.mostNames, listedBy: "--json"), style: .caution)
+  }
+
+  private func writeWarnings() {
+    let all: [String] = table.tests.compactMap { test in
+      test.tally.warning.map { "\(test.name): \($0.message)" }
+    }
+    guard !all.isEmpty else { return }
+    context.print()
+    text.write(
+      "warning",
+      lines: wrap("These may be mistakes, and do not fail the command:")
         + all.prefix(Self.mostNames).flatMap(wrap)
         + Self.rest(all.count - Self.mostNames, listedBy: "--json"), style: .caution)
   }
@@ -181,7 +195,14 @@ struct TestSummary {
     }
     let met: String =
       "\(TextLayout.grouped(table.faulted)) of \(TextLayout.counted(count, noun: "test")) met a fault"
-    return (table.faulted == 0 ? [] : [met]) + (hits.isEmpty ? [] : [hits.joined(separator: ", ")])
+    let tested: [String] =
+      ReachReport(review).requests.map {
+        [
+          "\($0.testedWrites) of \(TextLayout.counted($0.writes, noun: "write")) and \($0.testedReads) of \(TextLayout.counted($0.reads, noun: "read")) tested"
+        ]
+      } ?? []
+    return (table.faulted == 0 ? [] : [met]) + tested
+      + (hits.isEmpty ? [] : [hits.joined(separator: ", ")])
   }
 
   /// How many runs the tests have had, if focused runs have left some out.
@@ -202,7 +223,9 @@ struct TestSummary {
     }
     .map(\.draws)
     let all: [Int] = table.tests.isEmpty && rows.isEmpty ? [table.runs] : counts
-    guard table.runs > 1, let least = all.min(), let most = all.max() else { return [] }
+    guard table.runs > 1, table.faulted == 0, let least = all.min(), let most = all.max() else {
+      return []
+    }
     let first: String =
       "each pass rests on \(most > least ? "at least " : "")\(TextLayout.counted(least, noun: "draw")) "
       + "of random numbers and schedules, which makes a failure rate above \(Self.rate(excludedBy: least)) unlikely"

@@ -20,6 +20,9 @@ struct TestVariations {
   private static let overloadFactor: Int64 = 4
   private static let zoneRules: String = "/usr/share/zoneinfo/Europe/Berlin"
 
+  /// The section of a run in which nothing varies, as under aimed faults, whose findings must need only those.
+  static let steadySection: JSON5Value = .object(of: [("vary", .list([])), ("stalls", .list([]))])
+
   private var members: [(key: String, value: JSON5Value)] = []
   private let runName: RunName?
 
@@ -37,7 +40,8 @@ struct TestVariations {
         .text(DurationText.format(max(Self.leastOverload, tolerance * Self.overloadFactor)))
       ),
     ]
-    if let varied = try Self.variations(of: .vary, in: context) {
+    let isSteady: Bool = context.arguments[.faults] == TestScenario.aimedPreset
+    if let varied = try Self.variations(of: .vary, in: context) ?? (isSteady ? [] : nil) {
       add("vary", varied.map(\.rawValue))
     }
     // A user who sets the zone means it.
@@ -46,7 +50,7 @@ struct TestVariations {
     let pinned: [Variation] =
       (try Self.variations(of: .pin, in: context) ?? []) + (keepsZone ? [.timeZone] : [])
     if !pinned.isEmpty { add("pin", pinned.map(\.rawValue)) }
-    if let stalls = context.arguments[.stalls].map(Self.items) {
+    if let stalls = context.arguments[.stalls].map(Self.items) ?? (isSteady ? [] : nil) {
       if let bad = stalls.first(where: { FixedStall($0) == nil }) {
         throw Self.failure(
           "--stalls: \"\(PrintableText(bad))\" is no stall\n  write KEY:LENGTH, as in 9f3a1c2b70:4ms, or give none"
@@ -101,6 +105,7 @@ struct TestVariations {
   }
 
   private mutating func add(_ key: String, _ texts: [String]) {
+    members.removeAll { $0.key == key }
     members.append((key, .list(texts.map(JSON5Value.text))))
   }
 

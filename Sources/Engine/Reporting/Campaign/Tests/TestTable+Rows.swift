@@ -91,6 +91,8 @@ extension TestTable {
       item(
         rows.count { $0.verdict == .wrongAnswer }, "with a wrong answer", "with wrong answers", nil),
       item(
+        rows.count { $0.verdict == .wrongWrite }, "with a wrong write", "with wrong writes", nil),
+      item(
         rows.count { $0.verdict == .afterHeal }, "fails after the heal", "fail after the heal", nil),
       item(count(.flaky), "flaky", "flaky", nil),
       item(count(.alwaysFails), "always fails", "always fail", "failed"),

@@ -91,6 +91,7 @@ package struct TestTable {
     (self.runs, self.namesPasses) = (runs, namesPasses)
     let index: FindingIndex = FindingIndex(of: groups.map(\.example))
     let laps: [TestName: LapTally] = Dictionary((result.laps ?? []).map { ($0.test, $0) }) { $1 }
+    let leftovers: [Finding] = result.leftoverGroups.map(\.example)
     var owned: Set<Int> = []
     tests = named.map { tally in
       let places: [Int] = index.places(about: tally, after: ofControl[tally.id] ?? [])
@@ -99,8 +100,12 @@ package struct TestTable {
       let findings: [CampaignResult.Group] = own.isEmpty && tally.failed > 0 ? shared : own
       let isDoubted: Bool =
         !findings.isEmpty && findings.allSatisfy { touched.contains($0.example.signature) }
+      let isOfLeftovers: Bool =
+        findings.isEmpty && tally.failed > 0 && leftovers.contains(where: tally.isSubject)
       let known: Standing? =
-        isDoubted ? .undecided : Self.standing(by: findings) ?? unseen[tally.id]
+        isDoubted
+        ? .undecided
+        : isOfLeftovers ? .expectedErrors : Self.standing(by: findings) ?? unseen[tally.id]
       return Test(
         tally: tally, name: Self.name(of: tally, isUnique: namesakes[tally.name] == 1),
         standing: known ?? Self.standing(of: tally, in: runs, namesPasses: namesPasses),

@@ -35,6 +35,7 @@ enum TestTableReport {
     let faulted_runs: Int?
     let expected_errors: Int?
     let expected_error: String?
+    let warning: String?
     let verdict: FailedTest.Verdict?
     let failure_rate: Double
     let seeds: [String]
@@ -58,7 +59,7 @@ enum TestTableReport {
       (passed_laps, failure_when_repeated) = (test.laps?.passed, test.laps?.repetition)
       stalled_runs = tally.stalled ?? 0
       (faulted_runs, expected_errors) = (tally.faulted, tally.expected)
-      expected_error = tally.expectedError?.message
+      (expected_error, warning) = (tally.expectedError?.message, tally.warning?.message)
       let verdicts: [FailedTest.Verdict] = test.findings.compactMap(
         \.example.subject?.test?.verdict)
       verdict = verdicts.contains(.wrongAnswer) ? .wrongAnswer : verdicts.first

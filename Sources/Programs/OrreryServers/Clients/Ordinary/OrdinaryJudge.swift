@@ -3,26 +3,21 @@ import OrreryRunners
 import ProtocolKit
 import Text
 
-/// Decides which failures of ordinary tests are findings: wrong answers under faults, and failures after the heal
-/// that data left by an interrupted test cannot explain.
+/// Decides which tests of a pass are findings, by three oracles that read the run's traffic.
+///
+/// * A test that has failed is a finding if it was given a wrong answer (`TestTraffic+Answers`).
+/// * One that has passed is a finding if a write was applied twice (`TestTraffic+Writes`).
+/// * Tests that go on failing against healthy servers are one finding (`RecoveryWatch`).
 struct OrdinaryJudge {
-  /// The statuses that tests expect; beside one of them, a 500 in a message is a status too.
-  private static let expectedStatuses: [Substring] = [
-    "200", "201", "202", "204", "302", "303", "307", "400", "401", "403", "404", "409", "422",
-  ]
-  /// Parts of the errors that a test gets if it finds the data of an earlier one.
-  private static let leftoverWords: [String] = [
-    "KeyError", "IndexError", "IntegrityError", "Duplicate", "duplicate key", "UniqueViolation",
-  ]
-  private static let errorStatuses: [String] = ["500", "502", "503", "504"]
-
   private let suite: TestEpisodes
-  /// The failures of the first pass that faults account for, each with the words that the summary shows.
+  /// The failures of the first pass that are no findings, each with the words that the summary shows.
   private var excused: [(test: FailedTest, words: String)] = []
+  /// What may be a mistake, but is too often harmless to be a finding, by the names that the runner announces.
+  private var warnings: SortedMap<String, String> = SortedMap()
   /// The tests whose failures in the first pass are findings.
   private var failed: [TestName] = []
-  /// The first test that an error has interrupted, which may have left its data behind.
-  private var interruptedTest: String?
+  /// The first episode whose test has failed, and so may have left its data behind.
+  private var firstInterrupted: Int?
   /// Why the tests of the run cannot be said to pass, if none is a finding.
   private(set) var doubt: String?
   /// How many tests the runner itself has skipped in the last pass.
@@ -33,103 +28,153 @@ struct OrdinaryJudge {
   /// Leaves only the findings in the outcome of a pass; `hasHung` says that the runner had to be killed.
   mutating func judge(_ outcome: inout SuiteOutcome, hasHung: Bool) {
     skipped = outcome.count?.skipped ?? 0
+    suite.closePass()
     guard !suite.isOver else { return judge(afterHeal: &outcome) }
-    suite.endTest()
-    let all: [FailedTest] = outcome.failures.map(\.test)
-    let interrupted: [Int] = all.filter(isError).compactMap(episode)
-    interruptedTest = all.first(where: isError)?.fullName
-    let isExpected = { [self] (test: FailedTest) -> Bool in
-      let index: Int = episode(of: test) ?? suite.episodes.count - 1
-      // A test that an error has interrupted may leave its data to the next one.
-      return suite.episodes[index].followsFault && !(hasHung && test.status == .unfinished)
-        && (isError(test) || suite.episodes[index].hasWaitedInVain
-          || interrupted.contains(index - 1))
+    let all: [FailedTest] = outcome.failures.map(\.test).filter { !isLeftOut($0) }
+    firstInterrupted = all.map { suite.places(of: name(of: $0)).first ?? 0 }.min()
+    let stuck: FailedTest? = lastWitness(among: all)
+    let verdicts: [FailedTest?] = all.map {
+      $0 == stuck ? $0.judged(.afterHeal) : finding(in: $0, hasHung: hasHung)
     }
     outcome.reconsider { test in
-      guard !suite.options.failing.contains(test.logName.name) else { return test }
-      let own: TestEpisodes.Episode = suite.episodes[episode(of: test) ?? suite.episodes.count - 1]
-      let subtests: [FailedTest] = all.filter {
-        test.hasFailedSubtest && $0.name.hasPrefix(test.name + "/")
+      guard let place = all.firstIndex(of: test) else { return nil }
+      // Go fails a test with its subtests.
+      let subtests: [Int] = all.indices.filter {
+        test.hasFailedSubtest && all[$0].name.hasPrefix(test.name + "/")
       }
-      if !suite.options.isStrict,
-        isExpected(test) || !subtests.isEmpty && subtests.allSatisfy(isExpected)
+      if let found = verdicts[place],
+        test == stuck || subtests.isEmpty || subtests.contains(where: { verdicts[$0] != nil })
       {
-        excused.append(
-          (test, "\(test.message ?? test.course), under \(own.fault ?? "an earlier fault")"))
-        return nil
+        return found
       }
-      var test: FailedTest = test
-      if own.followsFault, !isExpected(test), test.status != .unfinished {
-        test.verdict = .wrongAnswer
-      }
-      return test
+      let fault: String? = suite.places(of: name(of: test)).lazy.compactMap {
+        suite.episodes[$0].fault
+      }.first
+      excused.append((test, "\(test.message ?? test.course), under \(fault ?? "an earlier fault")"))
+      return nil
     }
+    judgeWrites(in: &outcome)
     failed = outcome.failures.map(\.test.logName)
   }
 
+  private func name(of test: FailedTest) -> String { test.logName.selectable.name }
+
+  private func isLeftOut(_ test: FailedTest) -> Bool {
+    suite.options.failing.contains(test.logName.name)
+  }
+
+  /// What a failure is a finding as; nil if faults account for it.
+  private func finding(in test: FailedTest, hasHung: Bool) -> FailedTest? {
+    let own: TestTraffic = TestTraffic(of: name(of: test), in: suite)
+    guard own.episodes.last?.followsFault == true, !(hasHung && test.status == .unfinished) else {
+      return test
+    }
+    let start: Int = own.episodes.startIndex
+    let followsInterruption: Bool = firstInterrupted ?? .max < start
+    let isMisled: Bool =
+      own.isMisled(test)
+      && (own.fault != nil
+        || !followsInterruption && own.troubles.isEmpty && suite.episodes[start].beginsWell)
+    guard isMisled else { return suite.options.isStrict ? test : nil }
+    var found: FailedTest = test.judged(.wrongAnswer)
+    found.followsInterruption = followsInterruption && !suite.options.isStrict ? true : nil
+    return found
+  }
+
+  /// The last of the tests that show an application never to have recovered; nil if none is stuck.
+  ///
+  /// That is usually the same test in each run, and so one finding.
+  private mutating func lastWitness(among failures: [FailedTest]) -> FailedTest? {
+    for var lapse in suite.recovery.lapses where lapse.isLasting {
+      let tests: [(episode: Int, test: FailedTest)] = lapse.witnesses.compactMap { episode in
+        guard let test = failures.first(where: { name(of: $0) == suite.episodes[episode].name }),
+          case let own = TestTraffic(of: name(of: test), in: suite), own.fault == nil
+        else { return nil }
+        // On another connection a test may have met the data of an earlier one, before it came to the application.
+        let work: [Exchange] = own.exchanges.filter { own.isOwn($0) && $0.isWork }
+        let mayBeMisled: Bool =
+          work.contains { [.refused, .failed].contains($0.end?.how) }
+          || TestTraffic.isAboutAnswer(test)
+            && work.contains { !$0.isWrite && $0.sent.place.phase == .body }
+        return suite.isOfTests(lapse.link) && mayBeMisled ? nil : (episode, test)
+      }
+      lapse.witnesses = tests.map(\.episode)
+      guard lapse.isLasting, let last = tests.last else { continue }
+      guard lapse.isOfFixture else { return last.test }
+      warnings[suite.episodes[lapse.episode].name] =
+        "\(tests.count) later tests failed, since a connection of a fixture was never reopened"
+    }
+    return nil
+  }
+
+  private mutating func judgeWrites(in outcome: inout SuiteOutcome) {
+    let hit: [String] = suite.episodes.filter { $0.fault != nil }.map(\.name)
+    for result in outcome.tests where result.status == .passed {
+      guard case let name = (result.logName ?? result.id).name, hit.contains(name) else { continue }
+      let own: TestTraffic = TestTraffic(of: name, in: suite)
+      guard let words = own.repeatedWrite else {
+        warnings[name] =
+          warnings[name] ?? own.lostWrite.map { "\($0), under \(own.fault ?? "a fault")" }
+        continue
+      }
+      var test: FailedTest = FailedTest(of: result).judged(.wrongWrite)
+      (test.error, test.message) = ("\"a write was applied twice\"", words)
+      test.followsInterruption = firstInterrupted ?? .max < own.episodes.startIndex ? true : nil
+      outcome.reject(test)
+    }
+  }
+
+  /// A test may fail from the data of an interrupted one, so a failure then counts only beside a service that is stuck.
   private mutating func judge(afterHeal outcome: inout SuiteOutcome) {
     if let usual = suite.options.skipped, skipped > usual {
       doubt = "more tests were skipped after the heal than without faults: \(skipped), not \(usual)"
     }
+    let isStuck: Bool = suite.recovery.lapses.contains {
+      !$0.isOver && !suite.isOfTests($0.link) && !$0.witnesses.isEmpty
+    }
     outcome.reconsider { test in
-      guard !failed.contains(test.logName), !suite.options.unrepeatable.contains(test.logName.name)
+      guard !isLeftOut(test), !failed.contains(test.logName),
+        !suite.options.unrepeatable.contains(test.logName.name),
+        firstInterrupted == nil || isStuck
       else { return nil }
-      let mayBeLeftover: Bool =
-        !isToldOfError(test) || Self.leftoverWords.contains(where: (test.message ?? "").has)
-      if let interruptedTest, !suite.isUnwellAfterHeal, mayBeLeftover {
-        doubt =
-          doubt ?? "\(test.fullName) failed after the heal, perhaps because of data that "
-          + "\(interruptedTest) left when a fault interrupted it"
-        return nil
-      }
-      var test: FailedTest = test
-      test.verdict = .afterHeal
-      return test
+      return test.judged(.afterHeal)
     }
   }
 
-  /// Whether faults account for a failure of a command that names no test, given the last error that it logged.
-  func excuses(lastError: String) -> Bool {
-    guard !suite.isOver, !suite.options.isStrict, let own = suite.episodes.last
-    else { return false }
-    return own.followsFault
-      && (own.hasServerError || FailureKind(of: lastError) == .error)
+  /// Whether faults account for the failure of a command that names no test.
+  var excusesCommand: Bool {
+    guard !suite.isOver, !suite.options.isStrict, suite.episodes.last?.followsFault == true else {
+      return false
+    }
+    return !TestTraffic(of: nil, in: suite).isMisled(FailedTest(""))
   }
 
-  /// Adds to a test's result the fault that it has met, and its expected error.
+  /// Adds to a test's result the fault that it has met, its expected error and its warning.
   func annotate(_ result: inout TestResult) {
     let name: String = (result.logName ?? result.id).selectable.name
     result.fault =
       name.isEmpty ? nil : suite.episodes.first { $0.name == name && $0.fault != nil }?.fault
+    result.warning = name.isEmpty ? nil : warnings[(result.logName ?? result.id).name]
     result.expectedError = excused.first { $0.test.isSubject(of: result) }?.words
-    if result.expectedError != nil, result.status == .skipped {
-      result.message = "it had an expected error"
+    guard result.status == .skipped else { return }
+    if result.expectedError != nil { result.message = "it had an expected error" }
+    if suite.options.failing.contains((result.logName ?? result.id).name) {
+      result.message = "it fails without faults"
     }
   }
+}
 
-  private func episode(of test: FailedTest) -> Int? {
-    let name: String = test.logName.selectable.name
-    return suite.episodes.lastIndex { $0.name == name || $0.name == test.name }
+extension FailedTest {
+  fileprivate init(of result: TestResult) {
+    let name: TestName = result.logName ?? result.id
+    self.init(name.name)
+    (suite, place) = (name.group.isEmpty ? nil : name.group, result.source)
+    reportName = result.isFromReport == true ? result.id : nil
   }
 
-  /// Whether a test has been told of a failure, as opposed to being given a wrong answer.
-  private func isError(_ test: FailedTest) -> Bool {
-    // A runner that announces no tests has a single episode.
-    let hasServerError: Bool =
-      episode(of: test).map {
-        suite.episodes[$0].hasServerError || suite.episodes[$0].endsWithoutReply
-      } ?? !suite.serverErrors.isEmpty
-    return hasServerError || test.fixturePhase != nil || isToldOfError(test)
-  }
-
-  /// Whether the runner's own report of a failure shows an error.
-  private func isToldOfError(_ test: FailedTest) -> Bool {
-    let message: String = test.message ?? ""
-    let numbers: [Substring] = message.split { !$0.isNumber }
-    // Tests that run in parallel see each other's replies.
-    let statuses: [String] = suite.replies.hasSeenStatus ? suite.serverErrors : Self.errorStatuses
-    return test.status == .unfinished || FailureKind(of: message) == .error
-      || numbers.contains { statuses.contains(String($0)) }
-        && numbers.contains(where: Self.expectedStatuses.contains)
+  fileprivate func judged(_ verdict: Verdict) -> FailedTest {
+    var test: FailedTest = self
+    test.verdict = verdict
+    return test
   }
 }

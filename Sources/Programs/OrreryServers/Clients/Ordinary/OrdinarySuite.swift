@@ -4,7 +4,7 @@ import ProtocolKit
 import Supervisor
 import Text
 
-/// Leads a test program of ordinary tests through its two passes: one under faults, and one after the heal.
+/// Leads a test program of ordinary tests through its passes: one under faults, and perhaps one after the heal.
 final class OrdinarySuite {
   let episodes: TestEpisodes
   var judge: OrdinaryJudge
@@ -25,12 +25,12 @@ final class OrdinarySuite {
   /// Ends the present pass; returns whether another follows.
   func endPass(at time: LocalTime) -> Bool {
     if let doubt = judge.doubt { cluster.verdicts.leaveUndecided(.testPasses, because: doubt) }
-    guard !exchange(&episodes.isOver, with: true) else {
+    guard !episodes.isOver else {
       cluster.context.testUses?.skipped = judge.skipped
       return false
     }
-    cluster.context.testUses?.activities = episodes.episodes.map(\.activity)
-    noteWhatIsNotRepeated()
+    cluster.context.testUses.map(episodes.report)
+    episodes.beginSecondPass()
     guard episodes.options.repeats, isWorthRepeating, cluster.verdicts.failure == nil else {
       return false
     }
@@ -41,18 +41,6 @@ final class OrdinarySuite {
   /// Without a fault a second pass shows only whether the suite can run twice, which the run that measures it asks.
   private var isWorthRepeating: Bool {
     episodes.options.activity == nil || episodes.episodes.last?.followsFault == true
-  }
-
-  /// Makes the summary say which recovery is not checked.
-  private func noteWhatIsNotRepeated() {
-    let names: [String] = episodes.options.unrepeatable
-    guard !episodes.options.repeats || !names.isEmpty else { return }
-    let subject: String =
-      !episodes.options.repeats
-      ? "the command" : names.count == 1 ? names[0] : "\(names[0]) and \(names.count - 1) more"
-    node.waive(
-      "did not judge \(subject) after the heal, since a second pass does not succeed even without faults"
-    )
   }
 
   /// A test has no deadline before the heal, so the faults end if one takes as long as the quiet phase.

@@ -1,3 +1,6 @@
+import Determinism
+import OrreryCapture
+import OrrerySuites
 import Simulation
 import Text
 
@@ -13,12 +16,16 @@ struct OrdinaryTests: Sendable {
   private(set) var repeats: Bool = true
   /// The tests that fail in a second pass even without faults, by their names in the log.
   private(set) var unrepeatable: [String] = []
-  /// The tests that fail in the first pass even without faults, so that no fault accounts for their failures.
+  /// The tests that fail in the first pass even without faults, which are left out of the verdict.
   private(set) var failing: [String] = []
   /// How many tests the second pass skips without faults; nil if that is not known.
   private(set) var skipped: Int?
   /// Whether an error under a fault is a finding all the same.
   private(set) var isStrict: Bool = false
+  /// The faults of the requests that the run without faults has shown.
+  let rounds: FaultRounds
+  /// The places of that run's courses, by the names of their tests.
+  private(set) var courses: SortedMap<String, Int> = SortedMap()
 
   init(_ section: inout StrictObject) throws(ScenarioError) {
     count = try section.optional("count")?.integer(in: 0...1 << 30) ?? count
@@ -28,6 +35,8 @@ struct OrdinaryTests: Sendable {
     failing = try section.optional("failing")?.words() ?? []
     skipped = try section.optional("skipped")?.integer(in: 0...1 << 30)
     isStrict = try section.value("strict", default: .flag(isStrict)).boolean()
+    rounds = FaultRounds(for: try RequestSurvey(&section))
+    for (place, course) in rounds.survey.courses.enumerated() { courses[course.test] = place }
   }
 }
 

@@ -89,7 +89,6 @@ extension TestClient {
 
   func observe(_ segments: [Segment], hasWritten: Bool) {
     group.serverUse.observe(segments)
-    suite?.episodes.observe(segments)
     deadline.observe(segments, hasWritten: hasWritten)
   }
 

@@ -43,17 +43,16 @@ final class TestProgram: TestClient {
       isDone = true
       return group.record(outcome, isRepeated: suite?.episodes.isOver == true)
     }
-    let failureCount: Int = outcome.failures.count
+    let failures: [TestName] = outcome.failures.map(\.test.logName)
     outcome.noteStop(of: node.command)
     suite?.judge.judge(&outcome, hasHung: false)
     group.record(outcome, isRepeated: suite?.episodes.isOver == true)
     // A failure that is no finding still gives the runner its exit code.
-    var isExplained: Bool = outcome.failures.count < failureCount
-    if !exit.isSuccess, outcome.count == nil, let error = deadline.output.lastError,
-      suite?.judge.excuses(lastError: error.words) == true
-    {
+    var isExplained: Bool = !failures.allSatisfy(outcome.failures.map(\.test.logName).contains)
+    if !exit.isSuccess, outcome.count == nil, suite?.judge.excusesCommand == true {
       isExplained = true
-      node.waive("failed under faults with the error \(error), which they account for")
+      let error: String = deadline.output.lastError.map { " with the error \($0)" } ?? ""
+      node.waive("failed under faults\(error), which they account for")
     }
     let hasSanitizerReport: Bool = !node.sanitizers.symptoms.isEmpty
     if !hasSanitizerReport, let doubt = doubt(about: outcome, at: exit) {
@@ -160,7 +159,7 @@ extension TestResults.Failure {
     record.kind = test.symptom
     record.span = span
     record.fixturePhase = test.fixturePhase
-    record.assertion = assertion?.message
+    record.assertion = assertion?.message ?? (test.verdict == .wrongWrite ? test.message : nil)
     record.place = assertion?.location
     node.host.capture?.failedTests.append(record)
   }

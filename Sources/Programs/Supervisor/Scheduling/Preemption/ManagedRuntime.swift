@@ -62,7 +62,11 @@ extension SimulatedKernel {
     if parts == ["busy"] {
       guard table.mayAct(besides: thread) else { return false }
       thread.call?.result = 0
-      thread.stall(until: clock.now + Self.busyTime)
+      // A stall of another thread is Orrery's own, and polling through it would only cost real time.
+      let stalled: ProgramInstant? = table.threads.compactMap(\.preemption.deadline).filter {
+        $0 > clock.now
+      }.min()
+      thread.stall(until: max(clock.now + Self.busyTime, stalled ?? clock.now))
       return true
     }
     let site: Site = Site(kind: .store, key: Digest(of: path).value, function: function) {

@@ -1,5 +1,4 @@
 #if os(Linux)
-import Determinism
 import OrreryLinux
 import OrreryPlatform
 
@@ -83,8 +82,8 @@ extension TestStalls {
     return probeSteps >= Self.mostProbeSteps
   }
 
-  func beginUse(of name: String, by thread: TracedThread, isStart: Bool, at now: ProgramInstant) {
-    uses.append(TestUse(name: name, isStart: isStart, start: now - .start))
+  func beginUse(of name: String, by thread: TracedThread, isStart: Bool) {
+    uses.append(TestUse(name: name, isStart: isStart))
     if startOfUse != nil { startOfUse = Self.realTime }
     (stops, probeSteps) = (0, 0)
     // Goroutines take turns without any system call, so only `GoRivals` can rule them out.

@@ -138,17 +138,23 @@ final class TestStalls {
       paused.insert(name)
       running.removeAll { $0.name == name }
     case .advances, .mayAdvance: return
-    case .tearsDown:
-      if conditions.pausesAtTests { kernel.streams.step.testStages.append(.teardown) }
+    case .setsUp: note(.setup, in: kernel)
+    case .isCalled: note(.body, in: kernel)
+    case .tearsDown: note(.teardown, in: kernel)
     case .ends(let name):
       let isAnnounced: Bool = isInTest
       running.removeAll { $0.name == name }
+      if isAnnounced, !isInTest { note(.teardown, in: kernel) }
       guard !isAnnounced, window.test == nil else { return }
       if window.hasMetStall { kernel.streams.step.stalledTests.append(name) }
       label = "the test after \(name)"
       beginWindow(keyedBy: name, in: kernel)
       renewSearch(of: thread.process)
     }
+  }
+
+  private func note(_ stage: TestStage, in kernel: SimulatedKernel) {
+    if conditions.pausesAtTests { kernel.streams.step.testStages.append(stage) }
   }
 
   private func begin(
@@ -163,9 +169,9 @@ final class TestStalls {
     let isAlone: Bool = running.isEmpty && !isSubtest
     if !isSubtest { running.append((name, thread.process)) }
     if conditions.sharesStart, uses.count == 1 { kernel.streams.step.hasBegunTests = true }
-    if conditions.pausesAtTests, !isSubtest { kernel.streams.step.testStages.append(.test(name)) }
+    if !isSubtest { note(.test(name), in: kernel) }
     if isStart, !isSubtest { beginLap(of: name, in: kernel) }
-    beginUse(of: name, by: thread, isStart: isStart, at: kernel.clock.now)
+    beginUse(of: name, by: thread, isStart: isStart)
     kernel.host?.sightings?.forgetLookups()
     label = name
     beginWindow(keyedBy: name, of: name, in: kernel)

@@ -1,4 +1,4 @@
-package import Determinism
+package import OrreryCapture
 
 /// What one test has done from its beginning to that of the next, by which a campaign chooses the tests of later runs.
 package struct TestUse: Sendable {
@@ -13,8 +13,6 @@ package struct TestUse: Sendable {
   package let name: String?
   /// False if the test only goes on here, after others have had a turn.
   package var isStart: Bool = true
-  /// The virtual time since the start of its node.
-  package var start: Nanoseconds = .zero
   /// The number of system calls that the supervisor has trapped, which measures the cost alike on every machine.
   package internal(set) var calls: Int = 0
   /// The real time until its last trapped call, on which no run depends; zero unless the run has laps.
@@ -29,6 +27,8 @@ package struct TestUse: Sendable {
 /// A part of a suite's run whose beginning the runner's output shows.
 package enum TestStage: Hashable, Sendable {
   case test(String)
+  /// The fixtures of the last test begin, and then its body; only some runners tell these apart.
+  case setup, body
   /// The teardown of the last test.
   case teardown
 }
@@ -40,6 +40,11 @@ package final class TestUseLog: @unchecked Sendable {
   package var activities: [UInt64] = []
   /// For ordinary tests, how many the runner has skipped in the second pass; nil without one.
   package var skipped: Int?
+  /// For ordinary tests, what they ask of the servers, and the roles to which any program has connected.
+  package var survey: RequestSurvey = RequestSurvey()
+  package var calledRoles: [String] = []
+  /// Whether the tests write, and roll all of that back.
+  package var commitsNothing: Bool = false
 
   package init() {}
 }

@@ -1,0 +1,44 @@
+import OrreryCapture
+
+/// Compares the writes that a fault has hit with those of the same test in the run without faults.
+///
+/// Only the stores whose protocols say what a write does are judged, and only writes that a transaction has committed.
+extension TestTraffic {
+  private var hitWrites: [Int] {
+    troubles.filter { exchanges[$0].isWrite && exchanges[$0].request?.isOfStore == true }
+  }
+
+  /// Says which write that is not idempotent has taken effect more often than without faults; nil if none has.
+  var repeatedWrite: String? {
+    for hit in hitWrites.map({ exchanges[$0] }) where hit.isApplied {
+      for write in [hit] + hit.committed.map(recorded)
+      where write.request?.meaning.effect == .accumulates {
+        let applied: [Exchange] = exchanges.filter { $0.shape == write.shape && $0.isApplied }
+        guard let usual = calmCount(of: write.shape), usual > 0, applied.count > usual,
+          applied.contains(where: { $0.sent.time > hit.sent.time })
+        else { continue }
+        let count: String = applied.count == 2 ? "twice" : "\(applied.count) times"
+        return
+          "\(words(for: write)) was applied \(count), and \(usual == 1 ? "once" : "\(usual) times") without faults"
+      }
+    }
+    return nil
+  }
+
+  /// Says which write has failed without effect and was never sent again; nil if none has.
+  var lostWrite: String? {
+    for hit in hitWrites.map({ exchanges[$0] }) where !hit.isApplied && hit.end?.how == .cutOff {
+      guard let usual = calmCount(of: hit.shape), attempts(of: hit.shape) <= usual else { continue }
+      let write: Exchange = hit.committed.first.map(recorded) ?? hit
+      let isHalf: Bool = exchanges.contains {
+        $0.isWrite && $0.isApplied && $0.link.caller == hit.link.caller
+          && $0.sent.place == hit.sent.place
+      }
+      let others: String = isHalf ? " while other writes did" : ""
+      return "it passed although \(words(for: write)) took no effect\(others)"
+    }
+    return nil
+  }
+
+  private func words(for write: Exchange) -> String { "`\(write.request?.shape ?? "")`" }
+}

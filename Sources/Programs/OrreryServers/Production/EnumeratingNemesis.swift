@@ -1,0 +1,79 @@
+import Determinism
+import OrreryCapture
+import OrrerySuites
+import ProtocolKit
+import Simulation
+
+/// The nemesis of one of the `FaultRounds`: it hits one known request of each test, in the instant in which that is sent.
+///
+/// Only the thread of its run calls it.
+final class EnumeratingNemesis: FaultPlacer, @unchecked Sendable {
+  /// How long a crashed service stays down.
+  private static let downtime: Nanoseconds = .seconds(1)
+
+  private let suite: TestEpisodes
+  private let rounds: FaultRounds
+  private let targets: Targets
+  /// Those that have not been placed, by the names of their tests.
+  private var aims: SortedMap<String, FaultRounds.Aim>
+  /// How many exchanges it has looked at.
+  private var seen: Int = 0
+
+  /// Returns nil unless the tests are ordinary ones, and the run's seed makes a round.
+  init?(in cluster: Cluster, within scope: PlacerScope) {
+    guard let suite = cluster.episodes, let aims = suite.options.rounds.aims(of: cluster.seed)
+    else { return nil }
+    (self.suite, rounds, self.aims) = (suite, suite.options.rounds, aims)
+    targets = Targets(cluster: cluster, activity: suite.monitor, scope: scope)
+  }
+
+  func place(at now: Instant, in plan: FaultPlan) -> Placement? {
+    let (exchanges, cluster): ([Exchange], Cluster) = (suite.traffic.exchanges, targets.cluster)
+    let new: Range<Int> = exchange(&seen, with: exchanges.count)..<exchanges.count
+    guard !new.isEmpty, !cluster.isOver, suite.acceptsFault, let name = suite.episodes.last?.name,
+      let aim = aims[name],
+      cluster.options.machine?.faultedTests?.contains(name) != false,
+      let index = new.first(where: {
+        exchanges[$0].site == rounds.survey.requests[aim.request].site && exchanges[$0].end == nil
+      }),
+      let entry = entry(of: aim.fault, for: exchanges[index], from: now + Placement.delay),
+      targets.scope.admits(entry, beside: plan.happening.map(\.entry), isExempt: false)
+    else { return nil }
+    aims[name] = nil
+    if let trial = rounds.trial(of: aim) {
+      suite.trials.append((trial, aim.fault == .crash ? nil : index))
+    }
+    var placement: Placement = Placement()
+    placement.entries = [entry]
+    return placement
+  }
+
+  private func entry(of fault: RequestSurvey.Fault, for exchange: Exchange, from begins: Instant)
+    -> FaultPlan.Entry?
+  {
+    let link: CallGraph.Link = exchange.link
+    let (kind, victim, length): (FaultKind, NodeID, Nanoseconds) =
+      switch fault {
+      case .lostReply: (.lostReply, link.server, PerTestNemesis.longest.waiting)
+      case .reset: (.connectionReset, link.server, PerTestNemesis.longest.waiting)
+      case .crash: (.crash, link.caller, Self.downtime)
+      case .takeover: (.processPause, link.caller, PerTestNemesis.takeover)
+      case .timeout: (.processPause, link.server, PerTestNemesis.longest.outage)
+      }
+    let builder: ProductionFaultBuilder = ProductionFaultBuilder(
+      targets: targets, dice: Dice(targets.scope.draw.purpose(UInt64(exchange.site))))
+    guard targets.allows(kind, at: targets.cluster[victim]),
+      let drawn = builder.entries(of: kind, at: targets.cluster[victim], on: link, from: begins)
+        .first
+    else { return nil }
+    let lasts: Nanoseconds = min(length, targets.scope.healsAt - begins)
+    guard kind.layer.picksConnections else {
+      return FaultPlan.Entry(begins: begins, lasts: lasts, fault: drawn.fault)
+    }
+    // The caller's port singles out the connection.
+    let keys: [(name: String, value: ParameterValue)] =
+      drawn.scripted.filter { $0.name != "port" } + [("port", .integer(Int64(exchange.port)))]
+    return FaultPlan.Entry(
+      begins: begins, lasts: lasts, fault: targets.scope.fault(kind, with: keys))
+  }
+}
