@@ -172,7 +172,7 @@ struct VariableGroup {
       ),
       (
         "ORRERY_PROMOTED",
-        "When the fault `name-move` points [a host name](application-faults.md#host-names) at another "
+        "When the fault `name-move` points [a host name](server-faults.md#host-names) at another "
           + "node, as in a failover, the name's `promote` and `demote` commands find that node here."
       ),
       ("ANTITHESIS_OUTPUT_DIR", "The folder in which the Antithesis SDKs write their assertions."),
