@@ -54,7 +54,7 @@ struct VariableGroup {
       ),
       (
         "ORRERY_SNAPSHOTS",
-        "`off` makes every run boot without [a snapshot](../guides/snapshots.md), and `log` prints each restore."
+        "`off` makes every run boot without [a snapshot](../guides/campaigns.md#booting-once-for-several-runs), and `log` prints each restore."
       ),
       (
         "ORRERY_STATE_DIR",
