@@ -22,7 +22,7 @@ struct VariableGroup {
 
       No variable changes the run of a built-in system. Real programs inherit some of your variables, and those
       can change a run and its verdict. Servers and Maelstrom nodes get [the variables of language \
-      runtimes](supervisor.md#what-a-program-sees),
+      runtimes](maelstrom.md#what-a-node-sees),
       such as `JAVA_HOME`. A test command that you give to `orrery test` gets all of your variables, with
       [a few exceptions](test-programs.md#the-workspace) such as `USER` and `ORRERY_*`. So do the clients of a scenario
       that sets `clients.workspace`, the folder of yours in which they start. A Compose file can refer to any variable.
@@ -74,7 +74,7 @@ struct VariableGroup {
       ),
       (
         "SOURCE_DATE_EPOCH",
-        "The Unix time that counts as now when Orrery writes [a date](outside-services.md#the-date) into a scenario."
+        "The Unix time that counts as now when Orrery writes [a date](node-machine.md#the-date) into a scenario."
       ),
       ("CI", "If set, `fuzz` repeats every 100th run in another process to check determinism."),
       ("GITHUB_ACTIONS", "If `true`, a campaign prints annotations and writes a job summary."),
@@ -147,7 +147,7 @@ struct VariableGroup {
       ),
       (
         "ORRERY_SPARES_<ROLE>",
-        "The role's [spare nodes](operator-actions.md#members), which do not start with the cluster "
+        "The role's [spare nodes](adversarial.md#members), which do not start with the cluster "
           + "and can join it later. It is set only for a role that has the key `members`."
       ),
       ("ORRERY_FOLDER", "The path of the scenario's folder, which is read-only."),
@@ -161,14 +161,14 @@ struct VariableGroup {
           + "runs](variations.md#focused-runs) of `orrery test`: they resume a test runner that has "
           + "already started, so they share one value although their seeds differ."
       ),
-      ("ORRERY_JOBS", "In the workload [`jobs`](jobs.md), the file to which workers report."),
+      ("ORRERY_JOBS", "In the workload [`jobs`](service-workloads.md#jobs), the file to which workers report."),
       (
         "ORRERY_EVENTS",
-        "In [elections and schedules](elections-and-schedules.md), the file to which nodes report events."
+        "In [elections and schedules](service-workloads.md#elections-and-schedules), the file to which nodes report events."
       ),
       (
         "ORRERY_MEMBER",
-        "In a command that [adds or removes a member](operator-actions.md), the host name of that member."
+        "In a command that [adds or removes a member](adversarial.md#operator-actions), the host name of that member."
       ),
       (
         "ORRERY_PROMOTED",

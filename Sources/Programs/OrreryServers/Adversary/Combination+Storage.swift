@@ -1,7 +1,6 @@
 import Simulation
 
-/// The combinations that test a storage engine, and so also suit a single server. docs/reference/adversarial.md gives
-/// their sources.
+/// The combinations that test a storage engine, and so also suit a single server. README.md gives their sources.
 extension Combination {
   static let ofStorage: [Combination] = [
     crashPoint, lossAfterWrite, crashInRecovery, syncError, fullDisk, shutdown, interruptedAction,

@@ -138,7 +138,7 @@ extension CallTable {
     ])
 
   private static let syncNote: String =
-    "It does nothing for a node. For a server it makes durable [what ext4 would](programs.md#the-disk)."
+    "It does nothing for a node. For a server it makes durable [what ext4 would](node-files.md#stricter-rules)."
 
   static let names: Section = Section(
     title: "Names",

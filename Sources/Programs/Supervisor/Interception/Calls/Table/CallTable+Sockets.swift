@@ -54,7 +54,7 @@ extension CallTable {
           SocketOptionCalls($0).set(on: $0[0], level: $0[1], name: $0[2], to: $0[3], length: $0[4])
         },
         note:
-          "Options take the values that Linux takes; [not all of them act](programs.md#the-network)."
+          "Options take the values that Linux takes; [not all of them act](node-network.md)."
       ),
       SystemCall(
         "getsockopt", [.descriptor, .int, .int, .address, .address], probe: "binding",
