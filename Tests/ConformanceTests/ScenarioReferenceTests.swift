@@ -58,9 +58,12 @@ import Text
   }
 
   /// The keys of single kinds of fault are left to the generated lists, which have their meanings.
+  /// The sections `axes`, `interventions` and `capsule` are explained with the commands that use them.
   @Test func `the pages explain every key of the decoder`() throws {
-    let text: String = try ["scenarios", "faults"].map {
-      try Repository.text("docs/reference/\($0).md")
+    let text: String = try [
+      "reference/scenarios", "reference/faults", "guides/review", "guides/study", "guides/capsules",
+    ].map {
+      try Repository.text("docs/\($0).md")
     }.joined()
     let ofFaults: [String] = FaultKind.allCases.flatMap {
       [$0.rawValue] + ($0.drawn + $0.scripted).map(\.name)

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 PATH = "/usr/bin:/bin"
-MANUAL = Path(__file__).resolve().parents[2] / "docs/reference/limits.md"
+MANUAL = Path(__file__).resolve().parents[2] / "docs/reference/verdicts.md"
 # The virtual clock hardly moves while a program computes, so these count laps of about 10 ms each.
 LAPS = "import os\nfor lap in range({}):\n    sum(range(500_000)); os.write(2, b'lap\\n')\n"
 BUFFERS = """
@@ -47,7 +47,8 @@ def test_every_row_has_a_case_and_a_line_in_the_manual(lab):
     names = re.search(r"one of ([a-z, -]+) See:", lab.orrery("test --limit xxxxxxxxxx=1 -- true", 64))
     rows = names[1].split(", ")
     assert rows == list(CASES)
-    assert re.findall(r"(?m)^\| `([a-z-]+)` \|", MANUAL.read_text()) == rows
+    section = MANUAL.read_text().partition("\n## Limits\n")[2]
+    assert re.findall(r"(?m)^\| `([a-z-]+)` \|", section) == rows
 
 
 @pytest.mark.slow

@@ -43,7 +43,7 @@ struct VariableGroup {
     variables: [
       (
         "ORRERY_CACHE_MIB",
-        "The size limit in MiB of [the cache](cache.md) of results that runs share, such as the files "
+        "The size limit in MiB of [the cache](commands.md#the-cache) of results that runs share, such as the files "
           + "that `initdb` writes and compiled Python modules. The default is 2,048; 0 switches the "
           + "cache off."
       ),
@@ -58,7 +58,7 @@ struct VariableGroup {
       ),
       (
         "ORRERY_STATE_DIR",
-        "[The state folder](state-folder.md), by default `.orrery` in the current folder."
+        "[The state folder](commands.md#the-state-folder), by default `.orrery` in the current folder."
       ),
       (
         "XDG_STATE_HOME",
