@@ -1,4 +1,4 @@
-"""The generated parts of docs/reference and docs/systems, and the lists of the program from which they come."""
+"""The generated parts of docs/reference and docs/settings, and the lists of the program from which they come."""
 import json
 import os
 import re
@@ -27,7 +27,7 @@ def test_the_generated_pages_are_current():
 
 def test_a_changed_default_makes_its_page_stale(tmp_path):
     docs = shutil.copytree(ROOT / "docs", tmp_path / "docs")
-    faults, raft = docs / "reference/fault-kinds.md", docs / "systems/raft.md"
+    faults, raft = docs / "reference/fault-kinds.md", docs / "settings/consensus-protocols.md"
     edited = {faults: faults.read_text().replace("| 50ms |", "| 60ms |"),
               raft: raft.read_text().replace('| `"50ms"` |', '| `"60ms"` |')}
     for page, text in edited.items():
@@ -39,7 +39,7 @@ def test_a_changed_default_makes_its_page_stale(tmp_path):
 
 
 def renewed(folder, text):
-    """What the generator makes of a page of a system."""
+    """What the generator makes of a page of settings."""
     (folder / "page.md").write_text(text)
     code = ("import pathlib, sys; from generating import printed; from system_sections import system_pages;"
             "pages = system_pages(sys.argv[1], printed(sys.argv[1], 'list', 'schema'), pathlib.Path(sys.argv[2]));"
@@ -67,7 +67,7 @@ def test_a_setting_gets_its_default_from_the_program_and_keeps_its_meaning(tmp_p
 
 def test_a_setting_without_a_meaning_fails_the_check(tmp_path):
     docs = shutil.copytree(ROOT / "docs", tmp_path / "docs")
-    page = docs / "systems/raft.md"
+    page = docs / "settings/consensus-protocols.md"
     page.write_text(page.read_text().replace("| the number of keys |", "| TO BE WRITTEN |"))
     done = check(docs)
     assert done.returncode == 1 and f"{page} has a setting without a meaning" in done.stderr
@@ -80,9 +80,10 @@ def test_the_section_of_a_protocol_that_the_program_lacks_is_left_alone(tmp_path
 
 
 def test_the_manual_has_the_settings_of_every_built_in_protocol_and_the_command_for_its_rules(lab):
-    manual = "".join(page.read_text() for page in (ROOT / "docs/systems").glob("*.md"))
     names = {protocol["name"] for protocol in json.loads(lab.orrery("list protocols --json"))["protocols"]}
-    for mention in r"reference: settings of ([\w-]+)\.", r"orrery list rules ([\w-]+)":
+    mentions = {"settings": r"reference: settings of ([\w-]+)\.", "systems": r"orrery list rules ([\w-]+)"}
+    for folder, mention in mentions.items():
+        manual = "".join(page.read_text() for page in (ROOT / "docs" / folder).glob("*.md"))
         assert names - set(re.findall(mention, manual)) <= {"maelstrom", "programs"}
 
 

@@ -54,7 +54,8 @@ struct VariableGroup {
       ),
       (
         "ORRERY_SNAPSHOTS",
-        "`off` makes every run boot without [a snapshot](../guides/campaigns.md#booting-once-for-several-runs), and `log` prints each restore."
+        "`off` makes every run boot without [a snapshot](../guides/campaigns.md#booting-once-for-several-runs), "
+          + "and `log` prints each restore."
       ),
       (
         "ORRERY_STATE_DIR",
@@ -161,10 +162,14 @@ struct VariableGroup {
           + "runs](variations.md#focused-runs) of `orrery test`: they resume a test runner that has "
           + "already started, so they share one value although their seeds differ."
       ),
-      ("ORRERY_JOBS", "In the workload [`jobs`](service-workloads.md#jobs), the file to which workers report."),
+      (
+        "ORRERY_JOBS",
+        "In the workload [`jobs`](service-workloads.md#jobs), the file to which workers report."
+      ),
       (
         "ORRERY_EVENTS",
-        "In [elections and schedules](service-workloads.md#elections-and-schedules), the file to which nodes report events."
+        "In [elections and schedules](service-workloads.md#elections-and-schedules), "
+          + "the file to which nodes report events."
       ),
       (
         "ORRERY_MEMBER",

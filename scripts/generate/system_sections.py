@@ -1,4 +1,4 @@
-"""The generated sections of docs/systems: the settings of each protocol.
+"""The generated sections of docs/settings: the settings of each protocol.
 
 A page asks for one with the two lines of `SECTION`. The program knows no meanings of settings, so that column is
 written in the page and is kept. The sections of a protocol that the program was built without stay as they are.
@@ -23,19 +23,20 @@ PACE = ("rate", "timeout_backoff", "timeout_backoff_max", "timeout_backoff_jitte
 
 
 class Part(NamedTuple):
-    """A system that others embed. Its own page explains its options."""
+    """A system that others embed. Its own table explains its options."""
     title: str
-    page: str
+    protocol: str
+    link: str
     sections: tuple[str, ...]
 
 
 PARTS = [
-    Part("the log", "log.md", ("log",)),
-    Part("the database", "replication.md", ("database",)),
-    Part("the lock service", "fencing.md", ("locks",)),
-    Part("the stream job", "streams.md", ("job", "runtime")),
-    Part("the batch jobs", "batch.md", ("batch",)),
-    Part("the storage engine", "storage-engine.md", ("storage",))]
+    Part("the log", "log-broker", "messaging.md#log-broker", ("log",)),
+    Part("the database", "replication", "databases.md#replication", ("database",)),
+    Part("the lock service", "locks", "coordination.md#locks", ("locks",)),
+    Part("the stream job", "streams", "dataflow.md#streams", ("job", "runtime")),
+    Part("the batch jobs", "batch", "dataflow.md#batch", ("batch",)),
+    Part("the storage engine", "storage-engine", "databases.md#storage-engines", ("storage",))]
 
 
 class Base(NamedTuple):
@@ -45,13 +46,13 @@ class Base(NamedTuple):
     link: str
 
 
-RAFT_CLIENTS = Base("raft", "clients", "[Raft](raft.md#settings)")
-STREAM_CLIENTS = Base("streams", "clients", "[the stream job](streams.md#settings)")
+RAFT_CLIENTS = Base("raft", "clients", "[Raft](#raft)")
+STREAM_CLIENTS = Base("streams", "clients", "[the stream job](#streams)")
 BASES = {
     "multi-paxos": RAFT_CLIENTS, "viewstamped": RAFT_CLIENTS, "zab": RAFT_CLIENTS, "pbft": RAFT_CLIENTS,
     "batch": STREAM_CLIENTS, "page-views": STREAM_CLIENTS,
-    "redlock": Base("locks", "clients", "[`locks`](#settings)"),
-    "coordination": Base("locks", "system.options", "[`locks`](#settings)")}
+    "redlock": Base("locks", "clients", "[`locks`](#locks)"),
+    "coordination": Base("locks", "system.options", "[`locks`](#locks)")}
 
 
 def wrapped(text: str) -> str:
@@ -100,14 +101,14 @@ def client_keys(workloads: list[Node], count: Node) -> list[Node]:
                      for key, names in zip(keys, users))]
 
 
-def embedded(options: list[Node], page: str) -> list[Part]:
+def embedded(options: list[Node], protocol: str) -> list[Part]:
     sections = {key["name"].split(".")[0] for key in options if "." in key["name"]}
-    return [part for part in PARTS if page != part.page and sections & set(part.sections)]
+    return [part for part in PARTS if protocol != part.protocol and sections & set(part.sections)]
 
 
-def settings(name: str, keys_of: Callable[[str], dict[str, list[Node]]], page: str, old: str) -> Iterator[str]:
+def settings(name: str, keys_of: Callable[[str], dict[str, list[Node]]], old: str) -> Iterator[str]:
     """`keys_of` gives a protocol's keys for each section of a scenario."""
-    parts = embedded(keys_of(name)["system.options"], page)
+    parts = embedded(keys_of(name)["system.options"], name)
     foreign = tuple(f"{section}." for part in parts for section in part.sections)
     base = BASES.get(name)
     for section, keys in keys_of(name).items():
@@ -124,7 +125,7 @@ def settings(name: str, keys_of: Callable[[str], dict[str, list[Node]]], page: s
         yield "Clients also have [a rate, a backoff and a retry budget](../guides/overload.md#clients)."
     if parts:
         links = ", ".join(f"{' and '.join(f'`{section}`' for section in part.sections)} for "
-                          f"[{part.title}]({part.page}#settings)" for part in parts)
+                          f"[{part.title}]({part.link})" for part in parts)
         yield wrapped(f"`system.options` also has the options of embedded systems: {links}. "
                       f"`orrery list protocols {name}` lists those that apply here, with their defaults.")
 
@@ -140,12 +141,11 @@ def system_pages(orrery: str, schema: Node, folder: Path) -> dict[Path, str]:
         count = of_protocol(schema, name)[1]["properties"]["count"]
         return {"system.options": reference["options"], "clients": client_keys(reference["workloads"], count)}
 
-    def rewritten(section: re.Match[str], page: str) -> str:
+    def rewritten(section: re.Match[str]) -> str:
         name = section["name"]
         if name not in available or (name in BASES and BASES[name].protocol not in available):
             return section[0]
-        parts = settings(name, keys_of, page, section["body"])
+        parts = settings(name, keys_of, section["body"])
         return section["head"] + "\n" + "\n\n".join(parts) + "\n\n" + section["end"]
 
-    return {file: SECTION.sub(lambda section: rewritten(section, file.name), file.read_text())
-            for file in sorted(folder.glob("*.md"))}
+    return {file: SECTION.sub(rewritten, file.read_text()) for file in sorted(folder.glob("*.md"))}

@@ -17,7 +17,7 @@ extension CallTable {
         or: .atLeast(argument: 1, value: UInt32(LargeMappings.leastSize - Machine.pageSize + 1)),
         note:
           "The seed decides [addresses](node-machine.md#addresses). In code, `rdrand` and `cpuid` are replaced. "
-          + "[A power loss can undo](node-files.md#stricter-rules) a store into a shared mapping."
+          + "[A power loss can undo](node-files.md#what-a-sync-makes-durable) a store into a shared mapping."
       ),
       SystemCall(
         "mprotect", [.address, .long, .bits], probe: "shared_mapping",
