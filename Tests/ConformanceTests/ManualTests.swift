@@ -21,12 +21,15 @@ import Text
     #expect(outcome.verdict == .valid, "\(String(describing: outcome.finding))")
   }
 
-  @Test func `the index links to every page`() throws {
+  @Test func `the index links to every page, or CONTRIBUTING does if it is internal`() throws {
     let index = try Repository.text("docs/README.md")
+    let contributing = try Repository.text("CONTRIBUTING.md")
     let pages = Repository.files(in: "docs", suffix: ".md")
     #expect(pages.count > Self.systemPages.count)
     for page in pages where page != "README.md" && !page.hasPrefix("internals/decisions/") {
-      #expect(index.contains("](\(page))"), "docs/README.md lacks \(page)")
+      let isForContributors =
+        page.hasPrefix("internals/") && contributing.contains("](docs/\(page))")
+      #expect(isForContributors || index.contains("](\(page))"), "docs/README.md lacks \(page)")
     }
   }
 
