@@ -138,7 +138,8 @@ extension CallTable {
     ])
 
   private static let syncNote: String =
-    "It does nothing for a node. For a server it makes durable [what ext4 would](node-files.md#what-a-sync-makes-durable)."
+    "It does nothing for a node. For a server it makes durable "
+    + "[what ext4 would](node-files.md#what-a-sync-makes-durable)."
 
   static let names: Section = Section(
     title: "Names",
