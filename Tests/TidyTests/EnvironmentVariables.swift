@@ -22,7 +22,7 @@ struct VariableGroup {
 
       No variable changes the run of a built-in system. Real programs inherit some of your variables, and those
       can change a run and its verdict. Servers and Maelstrom nodes get [the variables of language \
-      runtimes](supervisor.md#what-a-program-sees),
+      runtimes](maelstrom.md#what-a-node-sees),
       such as `JAVA_HOME`. A test command that you give to `orrery test` gets all of your variables, with
       [a few exceptions](test-programs.md#the-workspace) such as `USER` and `ORRERY_*`. So do the clients of a scenario
       that sets `clients.workspace`, the folder of yours in which they start. A Compose file can refer to any variable.
@@ -43,7 +43,7 @@ struct VariableGroup {
     variables: [
       (
         "ORRERY_CACHE_MIB",
-        "The size limit in MiB of [the cache](cache.md) of results that runs share, such as the files "
+        "The size limit in MiB of [the cache](commands.md#the-cache) of results that runs share, such as the files "
           + "that `initdb` writes and compiled Python modules. The default is 2,048; 0 switches the "
           + "cache off."
       ),
@@ -54,11 +54,12 @@ struct VariableGroup {
       ),
       (
         "ORRERY_SNAPSHOTS",
-        "`off` makes every run boot without [a snapshot](../guides/snapshots.md), and `log` prints each restore."
+        "`off` makes every run boot without [a snapshot](../guides/campaigns.md#booting-once-for-several-runs), "
+          + "and `log` prints each restore."
       ),
       (
         "ORRERY_STATE_DIR",
-        "[The state folder](state-folder.md), by default `.orrery` in the current folder."
+        "[The state folder](commands.md#the-state-folder), by default `.orrery` in the current folder."
       ),
       (
         "XDG_STATE_HOME",
@@ -74,7 +75,7 @@ struct VariableGroup {
       ),
       (
         "SOURCE_DATE_EPOCH",
-        "The Unix time that counts as now when Orrery writes [a date](outside-services.md#the-date) into a scenario."
+        "The Unix time that counts as now when Orrery writes [a date](node-machine.md#the-date) into a scenario."
       ),
       ("CI", "If set, `fuzz` repeats every 100th run in another process to check determinism."),
       ("GITHUB_ACTIONS", "If `true`, a campaign prints annotations and writes a job summary."),
@@ -147,7 +148,7 @@ struct VariableGroup {
       ),
       (
         "ORRERY_SPARES_<ROLE>",
-        "The role's [spare nodes](operator-actions.md#members), which do not start with the cluster "
+        "The role's [spare nodes](adversarial.md#members), which do not start with the cluster "
           + "and can join it later. It is set only for a role that has the key `members`."
       ),
       ("ORRERY_FOLDER", "The path of the scenario's folder, which is read-only."),
@@ -161,18 +162,22 @@ struct VariableGroup {
           + "runs](variations.md#focused-runs) of `orrery test`: they resume a test runner that has "
           + "already started, so they share one value although their seeds differ."
       ),
-      ("ORRERY_JOBS", "In the workload [`jobs`](jobs.md), the file to which workers report."),
+      (
+        "ORRERY_JOBS",
+        "In the workload [`jobs`](service-workloads.md#jobs), the file to which workers report."
+      ),
       (
         "ORRERY_EVENTS",
-        "In [elections and schedules](elections-and-schedules.md), the file to which nodes report events."
+        "In [elections and schedules](service-workloads.md#elections-and-schedules), "
+          + "the file to which nodes report events."
       ),
       (
         "ORRERY_MEMBER",
-        "In a command that [adds or removes a member](operator-actions.md), the host name of that member."
+        "In a command that [adds or removes a member](adversarial.md#operator-actions), the host name of that member."
       ),
       (
         "ORRERY_PROMOTED",
-        "When the fault `name-move` points [a host name](application-faults.md#host-names) at another "
+        "When the fault `name-move` points [a host name](server-faults.md#host-names) at another "
           + "node, as in a failover, the name's `promote` and `demote` commands find that node here."
       ),
       ("ANTITHESIS_OUTPUT_DIR", "The folder in which the Antithesis SDKs write their assertions."),
