@@ -107,13 +107,9 @@ struct TestCampaign {
     if options.seeds != nil || !hasRecord {
       if isDefault { options.reasonToStop = defaultReasonToStop }
       gate?.announce(jobs: options.jobs)
-      options.forecast =
-        rounds > 0
-        ? nil
-        : TestForecast(
-          of: options, runs: count,
-          stoppingAfter: isDefault ? (Self.defaultSeconds, leastRuns) : nil
-        ).sentence
+      let forecast: TestForecast = TestForecast(
+        of: options, runs: count, stoppingAfter: isDefault ? (Self.defaultSeconds, leastRuns) : nil)
+      if rounds == 0 { options.forecast = forecast.sentence }
       let first: UInt64 = firstSeed(given: options.seeds)
       options.seeds = .range(first...(first + min(UInt64(count - 1), .max - first)))
     }
