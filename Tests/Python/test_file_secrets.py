@@ -96,3 +96,11 @@ def test_a_secret_that_a_workflow_puts_together_stays_out_of_the_scenario(lab):
     lab.write("t.sh", 'echo not ok 1 - got ${#API_TOKEN} letters; exit 1')
     text = shell(lab, "orrery test --jobs 1 --seed 1 --runs 1 --with ci.yml -- sh t.sh")
     assert "got 16 letters" in text and f"{CORE}-large" not in text + written(lab)
+
+
+def test_a_new_cluster_holds_no_secret_of_its_compose_file(lab):
+    lab.write("compose.yaml", f"services:\n  web:\n    image: app\n{SETTING}")
+    lab.image()
+    output = lab.orrery("new cluster compose.yaml saved.tar")
+    texts = [path.read_text() for path in lab.folder.glob("*.json5")]
+    assert texts and all("ORRERY_SECRET_API_TOKEN" in text for text in texts) and CORE not in output + "".join(texts)

@@ -124,7 +124,7 @@ func Test_rare(t *testing.T) {
 
 def check_runner(lab, files, command):
     answer = run_suite(lab, files, command, OPTIONS, NODE_PATH="/usr/share/nodejs")
-    tests = {test["name"].rpartition("_")[2]: test for test in answer.summary["tests"]}
+    tests = {test["name"].removesuffix("(T)").rpartition("_")[2]: test for test in answer.summary["tests"]}
     assert (answer.code, tests["rare"]["outcome"], tests["fresh"]["outcome"]) == (1, "flaky", "always_passes")
     assert tests["fresh"]["passed_laps"] >= 2 and "failure_when_repeated" not in tests["fresh"]
 

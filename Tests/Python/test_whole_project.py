@@ -84,6 +84,7 @@ Shop = type("Shop", (unittest.TestCase,), {f"test_{n}": ask for n in range(6)})
 DOCKERFILE = """
 ARG HOME_OF_APP=/srv/shop
 FROM python:3 AS base
+ARG HOME_OF_APP
 WORKDIR ${HOME_OF_APP}
 ENV PRICES=/etc/shop/prices \\
     MISTAKE=unset
@@ -106,7 +107,7 @@ services:
   adminer: {image: adminer}
 """
 COMMAND = "test --with compose.yaml --jobs 1 {} -- python3 -S -m unittest"
-FAULTS = "--faults production --vary none --stalls none"
+FAULTS = "--faults production"
 
 
 @pytest.fixture

@@ -95,7 +95,8 @@ extension CommandSpecification {
         .control, "TIME", .text,
         help:
           "The most real time for the control run, which runs the command once without the simulation; "
-          + "'off' omits it (default: twice the time of the other runs, from 10s to 10m)."),
+          + "'off' omits it (default: twice the time of the other runs, from 10s to 10m; off with --faults)."
+      ),
     ] + optionsOfFuzz,
     example: "\(Program.name) test --runs 20 -- pytest tests/")
 

@@ -99,7 +99,8 @@ package struct ReachReport {
   /// What is untested, for people.
   var sentences: [String] {
     // A finding ends its run early, and often the campaign, which explains the faults that did not come.
-    let isExplained: Bool = !review.result.groups.allSatisfy(review.isTolerated)
+    // Enumerated faults have their own count.
+    let isExplained: Bool = requests != nil || !review.result.groups.allSatisfy(review.isTolerated)
     return tallies.flatMap { (judged, tally) -> [String] in
       let gaps: Untested = untested(in: tally, of: judged)
       let all: [String] =

@@ -50,7 +50,11 @@ package struct Listener: Sendable {
       const Suite = Runner && suites && require.cache[suites].exports;
       const startWatch = Suite && globalThis[Symbol.for("orrery.watch")];
       const watch = startWatch ? startWatch(Suite.Suite || Suite) : () => {};
-      let main, title, isOpen, number = 0;
+      let main, title, isOpen, hasErred, number = 0;
+      // An application inside this process answers with a status where a server would, and a test may ignore it.
+      require("diagnostics_channel").subscribe?.("http.server.response.finish", ({ response }) => {
+        if (response.statusCode >= 500) hasErred = true;
+      });
 
       function report(event, test, error) {
         const name = typeof test.fullTitle === "function" ? test.fullTitle() : test.title;
@@ -58,13 +62,15 @@ package struct Listener: Sendable {
         if (name !== title || !(isOpen || event === "fail")) number += 1;
         [title, isOpen] = [name, event === "test" || event === "retry"];
         watch(event, test);
+        if (event === "test") hasErred = false;
         const length = test.duration * 1000;
         if (event === "pass") return say(words[event], number, "", name, "", "", "", length);
         if (!error) return say(words[event], number, "", name);
         const frame = String(error.stack).split("\n").find((line) => /^\s+at /.test(line));
         const kind = error.name || "Error";
         const rest = String(error.message).split("\n").slice(1).join(" ").replace(/\s+/g, " ").slice(0, 2000);
-        say(words[event], number, "", name, frame || "", `${kind}: ${error.message}`, kind, length, rest);
+        const text = `${kind}: ${error.message}`;
+        say(words[event], number, "", name, frame || "", text, hasErred ? "ServerError" : kind, length, rest);
       }
 
       if (typeof Runner === "function") {
@@ -131,6 +137,7 @@ package struct Listener: Sendable {
         end
 
         def example_started(event)
+          $orrery_erred = false
           report("began", event.example)
         end
 
@@ -156,7 +163,8 @@ package struct Listener: Sendable {
         def example_failed(event)
           error = event.exception
           type = error.class.name.to_s.start_with?("RSpec::") ? "" : "#{error.class}: "
-          report("failed", event.example, type + error.message.to_s.scrub[0, 500].split.join(" "), error.class)
+          kind = $orrery_erred ? "ServerError" : error.class
+          report("failed", event.example, type + error.message.to_s.scrub[0, 500].split.join(" "), kind)
         end
 
         def close(_)

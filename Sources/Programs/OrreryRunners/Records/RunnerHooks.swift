@@ -42,6 +42,15 @@ enum RunnerHooks {
       ->(line) { file.syswrite(head.b + line.b + "\n") unless file.closed? }
     end
 
+    # An application inside this process answers with a status where a server would, and a test may ignore it.
+    $orrery_erred = false
+    rack = Module.new do
+      define_method(:initialize) do |status, *rest|
+        $orrery_erred = true if status.to_i >= 500
+        super(status, *rest)
+      end
+    end
+
     rspec = Module.new do
       define_method(:configure) do |config|
         super(config).tap do
@@ -94,6 +103,7 @@ enum RunnerHooks {
         super(klass, name)
         next unless equal?(main)
         attempts["#{klass.name}##{name}"], classes["#{klass.name}##{name}"] = [], klass
+        $orrery_erred = false
         say.call("began", 1, "", "#{klass.name}##{name}", place_of.call(klass, name))
       end
 
@@ -116,6 +126,7 @@ enum RunnerHooks {
         words = lines.take_while { |line| !line.empty? && !line.include?(":in ") }.first(4).join(" ")
         place = failure && (result.error? ? lines.find { |line| line.include?(":in ") } : failure.location)
         kind = failure && (failure.is_a?(Minitest::UnexpectedError) ? failure.error : failure).class
+        kind &&= "ServerError" if $orrery_erred
         word = result.skipped? ? "skipped" : failure ? "failed" : "passed"
         say.call(word, 1, "", name, place, words, kind, (result.time.to_f * 1e6).round)
       end
@@ -199,7 +210,7 @@ enum RunnerHooks {
 
     patches = {
       "RSpec::Core::ConfigurationOptions" => rspec, "Minitest::CompositeReporter" => minitest,
-      "Test::Unit::UI::TestRunnerMediator" => test_unit,
+      "Test::Unit::UI::TestRunnerMediator" => test_unit, "Rack::MockResponse" => rack,
     }
     name_of = Module.instance_method(:name)
     TracePoint.new(:end) do |point|

@@ -11,11 +11,16 @@ final class EnumeratingNemesis: FaultPlacer, @unchecked Sendable {
   /// How long a crashed service stays down.
   private static let downtime: Nanoseconds = .seconds(1)
 
+  /// The most retries of a request that are reset too; a client that never gives up gets through after those.
+  private static let mostRetries: Int = 12
+
   private let suite: TestEpisodes
   private let rounds: FaultRounds
   private let targets: Targets
   /// Those that have not been placed, by the names of their tests.
   private var aims: SortedMap<String, FaultRounds.Aim>
+  /// The request that was last reset. Its retries fail too, or a client library would hide the error from its caller.
+  private var refused: (exchange: Exchange, retries: Int)?
   /// How many exchanges it has looked at.
   private var seen: Int = 0
 
@@ -30,22 +35,46 @@ final class EnumeratingNemesis: FaultPlacer, @unchecked Sendable {
   func place(at now: Instant, in plan: FaultPlan) -> Placement? {
     let (exchanges, cluster): ([Exchange], Cluster) = (suite.traffic.exchanges, targets.cluster)
     let new: Range<Int> = exchange(&seen, with: exchanges.count)..<exchanges.count
-    guard !new.isEmpty, !cluster.isOver, suite.acceptsFault, let name = suite.episodes.last?.name,
-      let aim = aims[name],
+    guard !new.isEmpty, !cluster.isOver, suite.acceptsFault, let name = suite.episodes.last?.name
+    else { return nil }
+    if let retry = retry(among: exchanges[new], in: name) {
+      return entry(of: .reset, for: retry, from: now + Placement.delay).flatMap {
+        placement(of: $0, in: plan)
+      }
+    }
+    guard let aim = aims[name],
       cluster.options.machine?.faultedTests?.contains(name) != false,
       let index = new.first(where: {
         exchanges[$0].site == rounds.survey.requests[aim.request].site && exchanges[$0].end == nil
       }),
       let entry = entry(of: aim.fault, for: exchanges[index], from: now + Placement.delay),
-      targets.scope.admits(entry, beside: plan.happening.map(\.entry), isExempt: false)
+      let placement = placement(of: entry, in: plan)
     else { return nil }
     aims[name] = nil
     if let trial = rounds.trial(of: aim) {
       suite.trials.append((trial, aim.fault == .crash ? nil : index))
     }
+    refused = aim.fault == .reset ? (exchanges[index], 0) : nil
+    return placement
+  }
+
+  private func placement(of entry: FaultPlan.Entry, in plan: FaultPlan) -> Placement? {
     var placement: Placement = Placement()
     placement.entries = [entry]
-    return placement
+    return targets.scope.admits(entry, beside: plan.happening.map(\.entry), isExempt: false)
+      ? placement : nil
+  }
+
+  /// Finds a repetition of the refused request, until its caller goes on with the test's other work.
+  private func retry(among new: ArraySlice<Exchange>, in test: String) -> Exchange? {
+    guard let (first, retries) = refused, let usual = suite.course(of: test).map(suite.shapes),
+      let next = new.first(where: { $0.link == first.link && $0.isWork && usual.contains($0.shape) }
+      )
+    else { return nil }
+    let isRetry: Bool =
+      next.sent.place == first.sent.place && next.request?.text == first.request?.text
+    refused = isRetry && retries + 1 < Self.mostRetries ? (first, retries + 1) : nil
+    return isRetry && next.end == nil ? next : nil
   }
 
   private func entry(of fault: RequestSurvey.Fault, for exchange: Exchange, from begins: Instant)

@@ -40,7 +40,8 @@ package struct SuiteDoubt {
   /// with one, as a part of its work.
   private var disagreement: String? {
     guard program.isSuccess, !outcome.countsFailure, !outcome.has(.passedOnRetry),
-      !outcome.has(.unfinished)
+      !outcome.has(.unfinished),
+      !outcome.failures.contains(where: { $0.test.verdict == .wrongWrite })
     else { return nil }
     let names: [String] = outcome.failures.map(\.test.fullName)
     return

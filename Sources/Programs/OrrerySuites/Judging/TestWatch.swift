@@ -36,7 +36,7 @@ package struct TestWatch {
 
   /// Why it may yet end by itself, as the rest of a sentence about it; nil if it hangs.
   package func signOfLife(
-    until last: ProgramSurvey, tracebackHasTimeout: Bool = false, countingTimers: Bool = true
+    until last: ProgramSurvey, tracebackHasTimeout: Bool = false
   ) -> String? {
     if last.output > first.output { return "still logs" }
     if hasWritten { return "still writes files" }
@@ -45,6 +45,6 @@ package struct TestWatch {
     let isBeating: Bool = first.waitsForEver && last.waitsForEver && payloads.count * 4 <= messages
     if messages > 0, !isBeating { return "still talks to other nodes" }
     let sleeps: Bool = max(first.longestWait, last.longestWait) > Self.longestPause.count
-    return countingTimers && (sleeps || tracebackHasTimeout) ? "waits for a timer" : nil
+    return sleeps || tracebackHasTimeout ? "waits for a timer" : nil
   }
 }

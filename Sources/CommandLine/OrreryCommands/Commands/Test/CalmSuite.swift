@@ -65,6 +65,9 @@ struct CalmSuite {
   var calledRoles: [String] { log.calledRoles }
   var commitsNothing: Bool { log.commitsNothing }
   var hasStarted: Bool { !log.activities.isEmpty }
+  var hasEnded: Bool {
+    outcome.verdict != .unknown && !outcome.findings.contains { $0.subject?.isHang == true }
+  }
   var hasTraffic: Bool { !log.calledRoles.isEmpty }
   var rounds: FaultRounds { FaultRounds(for: survey) }
 

@@ -1,3 +1,4 @@
+import Determinism
 import Exploration
 import OrreryImport
 import OrreryPlatform
@@ -10,6 +11,10 @@ import Text
 ///
 /// So a finding of the campaign always needs a fault.
 struct FaultGate {
+  private typealias Trial = (scenario: TestScenario, calm: CalmSuite, lineup: Lineup)
+
+  /// Tests may wait long for a service that is left out, so after this much virtual time its lineup is tried last.
+  private static let timeWithoutServices: Nanoseconds = .seconds(10)
   /// The most tests that a note names.
   private static let mostNames: Int = 4
 
@@ -22,28 +27,42 @@ struct FaultGate {
 
   /// Tries one lineup after the other until all tests pass, and keeps the one with the most passes.
   init(
-    of services: TestServices, in context: CommandContext, making make: (JSON5Value) -> TestScenario
+    of services: TestServices, in context: CommandContext,
+    making make: @escaping (JSON5Value) -> TestScenario
   ) throws(CommandFailure) {
-    let run = { (lineup: Lineup) throws(CommandFailure) -> (TestScenario, CalmSuite, Lineup) in
+    let run = { (lineup: Lineup, time: Nanoseconds?) throws(CommandFailure) -> Trial in
       let scenario: TestScenario = make(try services.all.scenario(of: lineup))
-      return (scenario, try CalmSuite(of: scenario, in: context), lineup)
+      var limited: TestScenario = scenario
+      if let time { limited.limit(to: time) }
+      return (scenario, try CalmSuite(of: limited, in: context), lineup)
     }
-    let lineups: [Lineup] = services.all.lineups
-    (self.services, self.context) = (services, context)
-    (scenario, calm, lineup) = try run(lineups[0])
-    // Tests may skip themselves without a service, but hardly without the variables that were only guessed at.
-    for next in lineups.dropFirst()
-    where !calm.isWhole && (calm.firstError != nil || next.isInHost == lineup.isInHost) {
-      let tried: (TestScenario, calm: CalmSuite, Lineup) = try run(next)
-      if tried.calm.passes > calm.passes
-        || calm.passes == 0 && tried.calm.hasStarted && !calm.hasTraffic
+    var queue: [(lineup: Lineup, time: Nanoseconds?)] = services.all.lineups.map {
+      ($0, $0.leftOut.isEmpty ? nil : Self.timeWithoutServices)
+    }
+    var best: Trial?
+    while !queue.isEmpty, best?.calm.isWhole != true {
+      let (next, time): (Lineup, Nanoseconds?) = queue.removeFirst()
+      // Tests may skip themselves without a service, but hardly without the variables that were only guessed at.
+      if let best, best.calm.firstError == nil, next.isInHost != best.lineup.isInHost { continue }
+      let tried: Trial = try run(next, time)
+      guard time == nil || tried.calm.hasEnded else {
+        let alike: [Lineup] = [next] + queue.map(\.lineup).filter { $0.leftOut == next.leftOut }
+        queue = queue.filter { !alike.contains($0.lineup) } + alike.map { ($0, nil) }
+        continue
+      }
+      let known: CalmSuite? = best?.calm
+      if tried.calm.passes > known?.passes ?? -1
+        || known?.passes == 0 && tried.calm.hasStarted && known?.hasTraffic == false
       {
-        (scenario, calm, lineup) = tried
+        best = tried
       }
     }
+    guard let best else { preconditionFailure("every lineup is tried without a limit in the end") }
+    (self.services, self.context) = (services, context)
+    (scenario, calm, lineup) = best
     guard calm.passes > 0 else { throw failure }
     if case let smaller = services.all.trimming(lineup, to: calm.calledRoles), smaller != lineup {
-      let tried: (TestScenario, calm: CalmSuite, Lineup) = try run(smaller)
+      let tried: Trial = try run(smaller, nil)
       if tried.calm.passes == calm.passes { (scenario, calm, lineup) = tried }
     }
   }

@@ -85,7 +85,9 @@ struct TestCommand {
   }
 
   /// Runs the tests without faults first, to fit the faults to them; nil without `--faults`.
-  private func gate(among services: TestServices?, making make: (JSON5Value) -> TestScenario)
+  private func gate(
+    among services: TestServices?, making make: @escaping (JSON5Value) -> TestScenario
+  )
     throws(CommandFailure) -> FaultGate?
   {
     guard context.arguments[.faults] != nil else { return nil }

@@ -45,10 +45,10 @@ struct TestControl {
   /// The least virtual time of a run that did not hang, which is real time here.
   private var waiting: Nanoseconds?
 
-  /// Reads `--control`; nil if that is off.
+  /// Reads `--control`; nil if that is off, as it usually is under `--faults`, whose findings all need a fault.
   init?(_ context: CommandContext) throws(CommandFailure) {
     let text: String? = context.arguments[.control]
-    guard text != Self.off else { return nil }
+    guard text != Self.off, text != nil || context.arguments[.faults] == nil else { return nil }
     (self.context, given) = (context, text.flatMap { try? DurationText.parse($0) })
     guard let text, given ?? .zero <= .zero else { return }
     throw CommandFailure(

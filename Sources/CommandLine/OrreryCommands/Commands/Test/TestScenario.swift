@@ -69,6 +69,12 @@ struct TestScenario {
       "system", to: system.setting("options", to: options.setting("variations", to: section)))
   }
 
+  /// Ends the tests as hung soon after some virtual time.
+  mutating func limit(to time: Nanoseconds) {
+    let half: JSON5Value = .text(DurationText.format(time / 2))
+    document = document.setting("phases", to: .object(of: [("chaos", half), ("quiet", half)]))
+  }
+
   /// Says that the tests assume healthy servers.
   mutating func judgeAsOrdinary(by section: JSON5Value) {
     guard let clients = document[["clients"]] else { return }

@@ -14,6 +14,8 @@ struct Exchange {
     case cutOff
     /// The client has waited, and has then closed the connection.
     case abandoned
+    /// Its test has had its outcome first. A client may give up without a sign, as on a connection that is not yet open.
+    case unanswered
     /// The client has closed the connection without waiting.
     case dropped
   }
@@ -55,5 +57,5 @@ struct Exchange {
   }
   var isAnswered: Bool { end?.how == .answered }
   /// Whether its client has got an error, or no reply.
-  var isTrouble: Bool { [.failed, .cutOff, .abandoned].contains(end?.how) }
+  var isTrouble: Bool { [.failed, .cutOff, .abandoned, .unanswered].contains(end?.how) }
 }

@@ -47,7 +47,7 @@ struct OrdinaryJudge {
       {
         return found
       }
-      let fault: String? = suite.places(of: name(of: test)).lazy.compactMap {
+      let fault: String? = suite.places(of: name(of: test)).compactMap {
         suite.episodes[$0].fault
       }.first
       excused.append((test, "\(test.message ?? test.course), under \(fault ?? "an earlier fault")"))
@@ -66,11 +66,13 @@ struct OrdinaryJudge {
   /// What a failure is a finding as; nil if faults account for it.
   private func finding(in test: FailedTest, hasHung: Bool) -> FailedTest? {
     let own: TestTraffic = TestTraffic(of: name(of: test), in: suite)
-    guard own.episodes.last?.followsFault == true, !(hasHung && test.status == .unfinished) else {
-      return test
-    }
+    guard own.episodes.last?.followsFault == true else { return test }
     let start: Int = own.episodes.startIndex
     let followsInterruption: Bool = firstInterrupted ?? .max < start
+    if hasHung, test.status == .unfinished {
+      return !suite.options.isStrict && own.explainsHang(afterInterruption: followsInterruption)
+        ? nil : test
+    }
     let isMisled: Bool =
       own.isMisled(test)
       && (own.fault != nil
@@ -135,7 +137,7 @@ struct OrdinaryJudge {
     outcome.reconsider { test in
       guard !isLeftOut(test), !failed.contains(test.logName),
         !suite.options.unrepeatable.contains(test.logName.name),
-        firstInterrupted == nil || isStuck
+        firstInterrupted == nil || isStuck || test.status == .unfinished
       else { return nil }
       return test.judged(.afterHeal)
     }

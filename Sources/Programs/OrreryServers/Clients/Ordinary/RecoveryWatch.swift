@@ -13,6 +13,7 @@ struct RecoveryWatch {
     var shapes: [UInt32]
     /// The episode in which the first connection was lost.
     let episode: Int
+    let time: Instant
     /// Whether a fixture had opened that connection, or a transaction on it; the application then cannot replace it.
     let isOfFixture: Bool
     var connections: Int = 1
@@ -40,10 +41,13 @@ struct RecoveryWatch {
       })
     else {
       return lapses.append(
-        Lapse(link: loss.link, shapes: loss.shapes, episode: episode, isOfFixture: isOfFixture))
+        Lapse(
+          link: loss.link, shapes: loss.shapes, episode: episode, time: loss.time,
+          isOfFixture: isOfFixture))
     }
     lapses[index].shapes = (lapses[index].shapes + loss.shapes).withoutRepeats
-    lapses[index].connections += 1
+    // A connection that was opened for a retry is no stale one of a pool.
+    if loss.opened.time < lapses[index].time { lapses[index].connections += 1 }
   }
 
   mutating func note(replyTo exchange: Exchange) {

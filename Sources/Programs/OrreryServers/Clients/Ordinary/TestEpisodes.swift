@@ -30,7 +30,7 @@ final class TestEpisodes {
     var end: Instant?
     /// The place of its first exchange in `Traffic.exchanges`.
     var firstExchange: Int
-    /// Whether no earlier fault can still tell: none has been an outage, and every lost connection is replaced.
+    /// Whether no earlier fault can still tell: none has cost a server its memory, and every lost connection is replaced.
     var beginsWell: Bool = true
     /// Whether the test program has started a thread, or has awaited two replies at once.
     var isConcurrent: Bool = false
@@ -77,8 +77,8 @@ final class TestEpisodes {
   private var active: [Int] = []
   /// The faults that have begun, in words, by their places in the plan.
   private var begun: SortedMap<Int, String> = SortedMap()
-  /// Whether the run has had a fault that kept a server from working, and whether the servers have yet to recover.
-  private var (hasHadOutage, isInOutage): (Bool, Bool) = (false, false)
+  /// Whether a fault may have left traces that no exchange shows, and whether the servers have yet to recover.
+  private var (hasHiddenTraces, isInOutage): (Bool, Bool) = (false, false)
   /// The faults that delay an exchange, and leave no sign of that in it, by their places in the plan.
   private var silent: [Int] = []
   private var hold: (since: Instant, rest: Nanoseconds)?
@@ -170,7 +170,7 @@ final class TestEpisodes {
       recovery.note(
         loss, in: last,
         isOfFixture: isOfTests(loss.link)
-          && (isOfFixture(loss.opened) || loss.transaction.map(isOfFixture) == true))
+          && (isOfFixture(loss.opened.place) || loss.transaction.map(isOfFixture) == true))
     }
   }
 
@@ -200,25 +200,24 @@ final class TestEpisodes {
       Episode(
         name: name, followsFault: episodes[last].followsFault, start: now,
         firstExchange: traffic.exchanges.count))
-    episodes[last].beginsWell = !hasHadOutage && recovery.lapses.allSatisfy(\.isOver)
+    episodes[last].beginsWell = !hasHiddenTraces && recovery.lapses.allSatisfy(\.isOver)
     placesByName[name, default: []].append(last)
     (repeats, traffic.place) = (SortedMap(), Exchange.Place(episode: last, phase: .body))
     return isOver ? .zero : rest
   }
 
-  /// Ends the last episode of a pass, whose test may be the last witness of a program that is stuck.
+  /// Counts the trials of a pass, and ends its last episode, whose test may be the last witness of a stuck program.
   func closePass() {
+    for (trial, index) in exchange(&trials, with: [])
+    where index.map({ traffic.exchanges[$0].end?.how == .cutOff }) != false {
+      cluster.reach.count(trial.name)
+    }
     guard !episodes[last].name.isEmpty || startOfPass > 0 else { return endTest() }
     _ = beginEpisode(named: "")
     endTest()
   }
 
-  /// Counts the trials of the first pass; what follows belongs to the second.
   func beginSecondPass() {
-    for (trial, index) in trials
-    where index.map({ traffic.exchanges[$0].end?.how == .cutOff }) != false {
-      cluster.reach.count(trial.name)
-    }
     (isOver, placesByName, startOfPass) = (true, SortedMap(), last)
   }
 
@@ -233,6 +232,9 @@ final class TestEpisodes {
 
   private func endTest() {
     guard episodes[last].end == nil else { return }
+    if episodes[last].hit != nil || isInOutage {
+      traffic.giveUp(from: episodes[last].firstExchange)
+    }
     (episodes[last].end, episodes[last].isDisturbedAtEnd) = (
       now, episodes[last].isDisturbedAtEnd || isInOutage
     )
@@ -260,7 +262,13 @@ final class TestEpisodes {
       begun[place] = words(for: entry)
       if [.connectionDrop, .httpDelay].contains(entry.fault.kind) { silent.append(place) }
       guard !entry.fault.kind.layer.picksConnections else { continue }
-      (hasHadOutage, isInOutage, traffic.isInOutage) = (true, true, true)
+      (isInOutage, traffic.isInOutage) = (true, true)
+      // A server may forget what the tests have stored; a worker is expected to take up its work again.
+      if entry.fault.kind.has(.endsProcesses),
+        entry.fault.victims.contains(where: monitor.graph.isCalled)
+      {
+        hasHiddenTraces = true
+      }
       noteHit(by: place)
     }
     active = state.active
@@ -273,7 +281,7 @@ final class TestEpisodes {
     (episodes[last].fault, episodes[last].hit) = (
       episodes[last].fault ?? begun[place], episodes[last].hit ?? now
     )
-    if silent.contains(place) { (episodes[last].isDisturbedAtEnd, hasHadOutage) = (true, true) }
+    if silent.contains(place) { (episodes[last].isDisturbedAtEnd, hasHiddenTraces) = (true, true) }
   }
 
   /// Describes a fault by roles, as in `lost-reply at db, to COMMIT from web`.

@@ -21,12 +21,29 @@ extension TestTraffic {
     else {
       return false
     }
-    let hasTimedOut: Bool = open.allSatisfy { exchanges[$0].end?.how == .abandoned }
-    // An error that travels up to the test may release locks on its way, but the work does not go on.
-    let hasGoneOn: Bool =
-      !hasOutage && !isShortOfTime && exchanges[last].isWork
-      && successes(after: last).contains { !$0.isWrite }
-    return hasTimedOut || hasGoneOn
+    return open.allSatisfy { exchanges[$0].end?.how == .abandoned }
+      || !hasOutage && hasGoneOn(after: last)
+  }
+
+  /// Whether the usual next request has followed one that failed, and the test has then looked at the data.
+  ///
+  /// An error that travels up to the test may release locks on its way, but the work does not go on.
+  private func hasGoneOn(after place: Int) -> Bool {
+    guard let calmShapes, exchanges[place].isWork else { return false }
+    let later: [Exchange] = successes(after: place).filter { calmShapes.contains($0.shape) }
+    return later.contains { !$0.isWrite }
+      && zip(calmShapes, calmShapes.dropFirst()).contains {
+        ($0, $1) == (exchanges[place].shape, later[0].shape)
+      }
+  }
+
+  /// Whether a test that never ends may wait for work which an error has ended, or for a lock of an interrupted test.
+  func explainsHang(afterInterruption: Bool) -> Bool {
+    let waitsForService: Bool = exchanges.contains {
+      isOwn($0) && $0.request?.isHTTP == true && [nil, .unanswered].contains($0.end?.how)
+    }
+    return !waitsForService
+      && (afterInterruption || unmended.contains { exchanges[$0].end?.how != .unanswered })
   }
 
   /// Whether a failure is an assertion that quotes neither an exception nor an HTTP status of a server's error.

@@ -10,7 +10,7 @@ extension TestTraffic {
 
   /// Says which write that is not idempotent has taken effect more often than without faults; nil if none has.
   var repeatedWrite: String? {
-    for hit in hitWrites.map({ exchanges[$0] }) where hit.isApplied {
+    for hit in hitWrites.map({ exchanges[$0] }) where hit.isApplied && !replaces(hit) {
       for write in [hit] + hit.committed.map(recorded)
       where write.request?.meaning.effect == .accumulates {
         let applied: [Exchange] = exchanges.filter { $0.shape == write.shape && $0.isApplied }
@@ -23,6 +23,13 @@ extension TestTraffic {
       }
     }
     return nil
+  }
+
+  /// Whether a pipeline or a transaction first deletes, so that it may add the same again to no effect.
+  private func replaces(_ write: Exchange) -> Bool {
+    let first: Substring? = (write.committed.first.map(recorded) ?? write).request?.shape.prefix(
+      while: \.isLetter)
+    return ["DEL", "UNLINK", "DELETE", "TRUNCATE"].contains(first?.uppercased())
   }
 
   /// Says which write has failed without effect and was never sent again; nil if none has.

@@ -81,16 +81,26 @@ struct TestTraffic {
     let own: Exchange = exchanges[place]
     let later: [Exchange] = successes(after: place).filter { $0.link.server == own.link.server }
     guard !isConcurrent, own.isWork, let request = own.request else { return false }
+    let shapes = { (some: ArraySlice<Exchange>) in
+      some.filter { $0.isWork && !$0.isTrouble }.map(\.shape)
+    }
     if later.contains(where: { $0.shape == own.shape }),
-      attempts(of: own.shape) > calmCount(of: own.shape) ?? .max
+      shapes(exchanges[...]).count(where: { $0 == own.shape }) >= calmCount(of: own.shape) ?? .max
     {
       return true
     }
     guard later.contains(where: { $0.request?.text == request.text }) else { return false }
-    guard let calmShapes else { return true }
-    let rest: [UInt32] = exchanges[(place + 1)...].filter(\.isWork).map(\.shape)
-    return !calmShapes.dropFirst(exchanges[...place].count(where: \.isWork)).reversed().starts(
-      with: rest.reversed())
+    guard var usual = calmShapes?.dropFirst(shapes(exchanges[..<place]).count + 1) else {
+      return true
+    }
+    let rest: [UInt32] = shapes(exchanges[(place + 1)...])
+    guard !usual.reversed().starts(with: rest.reversed()) else { return false }
+    if later.first?.request?.text == request.text, usual.first != own.shape { return true }
+    // A test that goes on after an error sends only what it would have sent anyway.
+    return !rest.allSatisfy { shape in
+      usual = usual.drop { $0 != shape }
+      return usual.popFirst() != nil
+    }
   }
 
   /// The places of the test's own exchanges that went wrong and were not made good.

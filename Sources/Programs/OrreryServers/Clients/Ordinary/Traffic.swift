@@ -13,7 +13,8 @@ final class Traffic {
     let link: CallGraph.Link
     /// The shapes of the work that it has carried.
     let shapes: [UInt32]
-    let opened: Exchange.Place
+    let opened: (time: Instant, place: Exchange.Place)
+    let time: Instant
     /// Where its open transaction began, if it had one.
     let transaction: Exchange.Place?
   }
@@ -21,7 +22,6 @@ final class Traffic {
   /// Only the thread of its run uses it.
   private final class Flow: @unchecked Sendable {
     let link: CallGraph.Link
-    let opened: Exchange.Place
     var reader: ExchangeReader = ExchangeReader()
     /// How far the streams have been read, and what the present step adds to that of the client.
     var (sent, received, unread): (Int, Int, [UInt8]) = (0, 0, [])
@@ -35,8 +35,8 @@ final class Traffic {
     var transaction: (place: Exchange.Place, writes: [Int])?
     var isOver: Bool = false
 
-    init(on link: CallGraph.Link, opened: Exchange.Place, attempt: Int) {
-      (self.link, self.opened, self.attempt) = (link, opened, attempt)
+    init(on link: CallGraph.Link, attempt: Int) {
+      (self.link, self.attempt) = (link, attempt)
     }
   }
 
@@ -86,6 +86,16 @@ final class Traffic {
     loserOfReply = nil
   }
 
+  /// Ends those exchanges from some place on for which a test program has waited in vain.
+  func giveUp(from first: Int) {
+    for index in exchanges.indices.dropFirst(first)
+    where cluster[exchanges[index].link.caller].isClient
+      && now - exchanges[index].sent.time >= Self.shortestTimeout
+    {
+      end(index, as: .unanswered)
+    }
+  }
+
   /// The bytes of a segment that no earlier one has had.
   private static func news(in segment: Segment, after count: inout Int) -> [UInt8] {
     guard segment.kind == .data || segment.kind == .fin, segment.sequence <= count else {
@@ -101,7 +111,7 @@ final class Traffic {
     guard !isRepeated, cluster[segment.recipient].role != node.role else { return }
     let link: CallGraph.Link = CallGraph.Link(
       caller: node.id, server: segment.recipient, port: segment.destination.port)
-    flows[key] = Flow(on: link, opened: place, attempt: exchanges.count)
+    flows[key] = Flow(on: link, attempt: exchanges.count)
     exchanges.append(
       Exchange(link: link, port: segment.source.port, request: nil, sent: (now, place)))
   }
@@ -183,7 +193,7 @@ final class Traffic {
     flow.isOver = true
     losses.append(
       Loss(
-        link: flow.link, shapes: flow.shapes, opened: flow.opened,
+        link: flow.link, shapes: flow.shapes, opened: exchanges[flow.attempt].sent, time: now,
         transaction: flow.transaction?.place))
   }
 

@@ -1,6 +1,7 @@
 import Determinism
 import OrreryCapture
 import OrreryRunners
+import OrrerySuites
 import OrreryTCP
 import ProtocolKit
 import Supervisor
@@ -62,7 +63,9 @@ extension TestClient {
     if let hit = step.limitHit { deadline.note(hit) }
     if step.hasEndedTest { deadline.lastTestEnd = cluster.localTime(now) }
     for name in step.stalledTests { group.stalledTests[name] = true }
-    for name in step.stressTests { group.stressTests[name] = true }
+    for name in step.stressTests where cluster.options.machine?.conditions.stalls?.isEmpty != true {
+      group.stressTests[name] = true
+    }
   }
 
   /// A moment after all earlier ones; verdicts rest on their order, so a run without a capture needs them too.

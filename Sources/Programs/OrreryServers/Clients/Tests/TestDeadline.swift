@@ -61,7 +61,7 @@ final class TestDeadline {
     cluster.servers.map { $0.reassessment.duration }.max() ?? .zero
   }
 
-  /// Whether a run without faults has shown how long the tests wait; a longer timer is then the runner's own limit.
+  /// Whether a run without faults has shown how long the tests take; a far longer wait or poll is then a hang.
   private var isLengthKnown: Bool { options.ordinaryTests?.activity != nil }
   private var isOpenEnded: Bool { options.control.isOpenEnded }
   private var watchTime: Nanoseconds {
@@ -165,9 +165,13 @@ final class TestDeadline {
       node.stop(as: .finished)
       if watch != nil { cluster.judgeLateServer(until: "the test program's time was up") }
       var outcome: SuiteOutcome = outcome
+      let hasUnfinished: Bool = outcome.has(.unfinished)
       reconsider(&outcome)
       let hang: Hang = Hang(survey: survey, native: places, lines: output.maskedLines)
-      if hit == nil {
+      if hit == nil, hasUnfinished, !outcome.has(.unfinished) {
+        verdicts.count(.testPasses)
+        report(failuresOf: outcome)
+      } else if hit == nil {
         judge(hang, after: watch, with: &outcome, at: effects.now)
       } else {
         stopAtHit(&outcome)
@@ -223,11 +227,11 @@ final class TestDeadline {
 
   /// Why the program may only need more time; nil if it hangs.
   ///
-  /// A silent poll hangs only by the scenario's phases, or by a run without faults, which say how long the tests take.
+  /// A silent poll hangs only by the scenario's phases, which say how long the tests take.
   private func signOfLife(in watch: TestWatch, before hang: Hang) -> String? {
-    watch.signOfLife(
-      until: hang.survey, tracebackHasTimeout: hang.traceback.hasTimeout,
-      countingTimers: !isLengthKnown)
+    guard !isLengthKnown || hang.survey.isBusy else { return nil }
+    return watch.signOfLife(
+      until: hang.survey, tracebackHasTimeout: hang.traceback.hasTimeout)
       ?? (isOpenEnded && watch.polls(until: hang.survey) ? "still polls" : nil)
   }
 

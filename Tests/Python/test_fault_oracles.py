@@ -1,0 +1,138 @@
+"""`orrery test --faults production` tries each request of a library's tests, and judges them by their traffic."""
+import re
+
+import pytest
+
+# A mock of redis-server with GET, SET and INCR, whose data survives a crash.
+SERVER = r"""#!/usr/bin/python3 -IS
+import os, select, socket, sys
+if "--version" in sys.argv:
+    sys.exit(print("Mock server v=7.0.0"))
+log, data = os.open("log", os.O_RDWR | os.O_CREAT | os.O_APPEND), {}
+data.update(line.split() for line in os.read(log, 1 << 20).splitlines())
+listener, peers = socket.create_server(("", 6379)), []
+while True:
+    for peer in select.select([listener] + peers, [], [])[0]:
+        if peer is listener:
+            peers.append(listener.accept()[0])
+            continue
+        try:
+            verb, key, *value = peer.recv(999).split(b"\r\n")[2::2]
+            if verb != b"GET":
+                data[key] = value[0] if value else b"%d" % (int(data.get(key, 0)) + 1)
+                os.write(log, b"%s %s\n" % (key, data[key]))
+                os.fsync(log)
+            peer.send(b":%s\r\n" % data.get(key, b"0"))
+        except (OSError, ValueError):
+            peers.remove(peer)
+            peer.close()
+"""
+CLIENT = r"""
+import os, socket
+MISTAKE, link = os.environ.get("MISTAKE"), None
+def ask(*words):
+    global link
+    for is_last in ([False, True] if MISTAKE == "retry" or words[0] != "INCR" and MISTAKE == "safe retry" else [True]):
+        try:
+            link = link or socket.create_connection((os.environ.get("STORE", "localhost"), 6379), timeout=2)
+            link.sendall((f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode())
+            return int(link.recv(99)[1:])
+        except (OSError, ValueError) as error:
+            if MISTAKE != "stuck":
+                link.close() if link else None
+                link = None
+            if MISTAKE == "timeout" and isinstance(error, TimeoutError) or MISTAKE == "drop" and words[0] == "INCR":
+                return 0
+            if is_last:
+                raise RuntimeError("no luck") from None
+"""
+SUITE = """
+import os, unittest
+from client import ask
+def visit(self):
+    key = os.urandom(4).hex()
+    ask("INCR", "visits" + key)
+    ask("SET", key, "7")
+    self.assertEqual(ask("GET", key), 7)
+Shop = type("Shop", (unittest.TestCase,), {f"test_{n}": visit for n in range(8)})
+"""
+TESTS = "--faults production --jobs 1 --seed 1 {} -- python3 -m unittest"
+
+
+@pytest.fixture
+def library(lab):
+    (lab.folder / "tools/python3").symlink_to("/usr/bin/python3")
+    for name, text in {"tools/redis-server": SERVER, "client.py": CLIENT, "test_shop.py": SUITE}.items():
+        lab.write(name, text)
+    return lab
+
+
+def run(lab, code, options="--runs 3", servers="redis", **variables):
+    return lab.orrery(f"test --with {servers} {TESTS.format(options)}", code, **variables)
+
+
+@pytest.mark.parametrize("mistake", ["none", "safe retry"])
+def test_a_sound_client_passes_with_all_requests_tested(library, mistake):
+    output = run(library, 0, MISTAKE=mistake)
+    assert "plan: 2 writes and 1 read get their faults" in output
+    assert "2 of 2 writes and 1 of 1 read tested" in output and "no luck" in output and "warning" not in output
+
+
+def test_a_write_that_is_applied_twice_is_found_although_the_test_passes(library):
+    summary = library.report(run(library, 1, "--runs 1 --json", MISTAKE="retry"))
+    wrong = [test for test in summary["tests"] if "verdict" in test]
+    assert wrong and all(test["verdict"] == "wrong_write" for test in wrong)
+    assert "`INCR` was applied twice" in wrong[0]["message"]
+
+
+def test_a_timeout_that_becomes_an_answer_is_found(library):
+    assert re.search(r"wrong .*0 != 7.*cause: process-pause at redis", run(library, 1, MISTAKE="timeout"))
+
+
+def test_a_client_that_never_reconnects_is_found(library):
+    assert "after the heal" in run(library, 1, "--runs 1", MISTAKE="stuck")
+
+
+def test_a_write_without_effect_is_a_warning(library):
+    assert re.search(r"warning .*`INCR` took no effect", run(library, 0, MISTAKE="drop"))
+
+
+def test_a_test_that_fails_without_faults_is_left_out_and_named(library):
+    library.write("test_shop.py", SUITE + "Shop.test_broken = lambda self: self.assertEqual(1, 2)")
+    assert re.search(r"left out, since they fail without faults: \S*test_broken.*1 != 2", run(library, 0))
+
+
+def test_without_a_passing_test_nothing_is_judged(library):
+    library.write("test_shop.py", SUITE.replace("key), 7", "key), 8"))
+    output = run(library, 2)
+    assert "no test passes without faults" in output and "7 != 8" in output and "plan:" not in output
+
+
+def test_the_setup_runs_once_before_the_tests(library):
+    library.write("test_shop.py", SUITE.replace('ask("GET", key), 7', 'ask("GET", "schema"), 1'))
+    run(library, 0, """--runs 2 --setup 'python3 -Sc "import client; client.ask(\\"INCR\\", \\"schema\\")"'""",
+        PATH=f"{library.folder}/tools:/bin")
+
+
+COMPOSE = """
+services:
+  web: {build: ., environment: {STORE: cache, LIMIT: "7"}}
+  cache: {image: "redis:7"}
+  mailer: {image: example/mailer}
+"""
+
+
+@pytest.mark.parametrize("option", ["", "--in web"])
+def test_the_tests_get_the_settings_of_their_service_and_only_the_servers_that_they_need(library, option):
+    library.write("compose.yaml", COMPOSE)
+    library.write("compose.override.yaml", "services: {web: {environment: [EXTRA=1]}}")
+    library.write("Dockerfile", 'FROM python:3\nCOPY . .\nCMD ["python3", "-c", "exit(1)"]')
+    check = 'assert os.environ["LIMIT"] + os.environ["EXTRA"] == "71" and "REDIS_URL" not in os.environ'
+    library.write("test_shop.py", SUITE + check)
+    output = run(library, 0, f"--runs 2 {option}", "compose.yaml")
+    assert "of the service web" in output and "do not need them: web" in output and "not started: mailer" in output
+
+
+def test_an_unknown_service_is_refused(library):
+    library.write("compose.yaml", COMPOSE)
+    assert 'no service "api"' in run(library, 65, "--in api", "compose.yaml")
