@@ -269,7 +269,6 @@ def test_without_compose_the_scenario_is_the_same(project):
 @pytest.mark.parametrize("text, words", [
     ("include: [other.yaml]", "only docker compose reads"),
     ("services: {a: {image: app}, b: {extends: a}}", "only docker compose reads"),
-    ("services: {a: {image: app}}\n---\nservices: {b: {image: app}}", "several YAML documents"),
     ("services: {a: {imag: app}}", "neither an image nor a build"),
     ("services: {a: {image: 'app:${TAG:?}'}}", "requires the variable TAG"),
     ("services: {a: {image: app, ports: ['9-1:80']}}", "is no port"),

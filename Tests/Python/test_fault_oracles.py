@@ -1,5 +1,6 @@
 """`orrery test --faults production` tries each request of a library's tests, and judges them by their traffic."""
 import re
+import sys
 
 import pytest
 
@@ -91,6 +92,18 @@ def test_a_timeout_that_becomes_an_answer_is_found(library):
 
 def test_a_client_that_never_reconnects_is_found(library):
     assert "after the heal" in run(library, 1, "--runs 1", MISTAKE="stuck")
+
+
+def test_a_session_of_a_fixture_that_never_recovers_is_a_warning(library):
+    library.write("test_shop.py", """import os, pytest
+from client import ask
+@pytest.fixture(autouse=True)
+def user(): ask("GET", "user")
+@pytest.mark.parametrize("n", range(8))
+def test_visit(n): ask("INCR", os.urandom(4).hex())
+""")
+    command = f"test --with redis --faults production --jobs 1 --seed 1 --runs 1 -- {sys.executable} -m pytest"
+    assert re.search(r"warning .*never reopened", library.orrery(command, 0, MISTAKE="stuck"))
 
 
 def test_a_write_without_effect_is_a_warning(library):

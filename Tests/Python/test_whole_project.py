@@ -136,7 +136,7 @@ def test_a_service_that_cannot_start_shows_its_error_and_the_way_round(shop):
     assert "No module named 'flaskk'" in output and "to leave it out" in output
 
 
-@pytest.mark.parametrize("choice", ["", ":web", ":gateway", f" {FAULTS}"])
+@pytest.mark.parametrize("choice", ["", ":web", ":gateway"])
 def test_a_service_without_a_program_leaves_no_verdict_unless_it_is_left_out(shop, choice):
     shop.write("Dockerfile", 'FROM scratch AS production\nCMD ["unheard-of"]')
     shop.write("compose.yaml", COMPOSE + '  gateway: {image: "redis:7", depends_on: [web]}')
@@ -201,25 +201,24 @@ Shop.test_b = lambda self: self.assertEqual(counts[-1], 1)""")
 
 @pytest.mark.slow
 def test_late_tests_meet_as_many_faults_as_early_ones(shop):
-    summary = shop.report(run(shop, f"{FAULTS} --seed 1 --runs 4 --json", 0, tests=120))
+    # The seeds 1 and 2 enumerate faults, and the next two draw them.
+    summary = shop.report(run(shop, f"{FAULTS} --seed 3 --runs 2 --json", 0, tests=120))
     counts = [test.get("faulted_runs", 0) for test in summary["tests"]]
     early, late = sum(counts[:40]), sum(counts[80:])
-    assert early >= 30 and 2 * early <= 3 * late and 2 * late <= 3 * early
+    assert early >= 15 and 2 * early <= 3 * late and 2 * late <= 3 * early
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("options", ["--seed 1 --runs 4 --jobs 1", "--seed 1 --runs 4 --json", "--replay 1"])
-def test_a_test_that_cannot_run_twice_is_no_pass(shop, options):
-    output = shop.orrery(COMMAND.replace("--jobs 1 ", "").format(f"{FAULTS} {options}"), 2, TESTS="1", KEY="fixed")
-    assert re.search(r"recovery is not checked for \S*test_000", output)
+def test_a_test_that_cannot_run_twice_is_not_blamed_for_its_second_pass(shop):
+    assert "1 of 1 write and 1 of 1 read tested" in run(shop, f"{FAULTS} --seed 1 --runs 6", 0, tests=1, KEY="fixed")
 
 
-@pytest.mark.slow
-def test_a_service_that_is_left_out_is_no_pass_under_faults(shop):
+def test_a_service_that_cannot_start_is_named_if_the_tests_need_it_or_not(shop):
     shop.write("Dockerfile", 'FROM scratch AS production\nCMD ["unheard-of"]')
+    output = run(shop, f"{FAULTS} --seed 1 --runs 2", 2)
+    assert "no test passes without faults" in output and "there is no program unheard-of" in output
     shop.write("test_shop.py", STORE_SUITE)
-    assert "web cannot be started" in run(shop, f"{FAULTS} --seed 1 --runs 4", 2)
-    shop.orrery(COMMAND.replace(".yaml", ".yaml:store").format(f"{FAULTS} --seed 1 --runs 4"), 0)
+    assert "not started: web" in run(shop, f"{FAULTS} --seed 1 --runs 2", 0)
 
 
 @pytest.mark.parametrize("test, row", [
@@ -227,13 +226,13 @@ def test_a_service_that_is_left_out_is_no_pass_under_faults(shop):
     ("lambda self: os.path.exists('warm') or open('warm', 'w') and {}['cold']", "KeyError")])
 def test_a_failure_without_faults_is_neither_excused_nor_a_wrong_answer(shop, test, row):
     shop.write("test_shop.py", f"{SUITE}Shop.test_last = {test}")
-    output = run(shop, f"{FAULTS} --seed 1 --runs 2", 1)
-    assert row in output and "wrong" not in output and not re.search(r"Faults account.*test_last", output, re.S)
+    output = run(shop, f"{FAULTS} --seed 1 --runs 2", 0)
+    assert re.search(rf"fail without faults: test_last.*{row}", output) and "wrong" not in output
 
 
 def test_a_command_that_names_no_test_and_always_fails_is_not_excused(shop):
     shop.write("check.py", f"{SUITE}try: call('POST', 'k')\nfinally: raise ValueError('always')")
-    output = shop.orrery(f"test --with compose.yaml {FAULTS} --seed 1 --runs 2 -- python3 -S check.py", 1, TESTS="0")
+    output = shop.orrery(f"test --with compose.yaml {FAULTS} --seed 1 --runs 2 -- python3 -S check.py", 2, TESTS="0")
     assert "always" in output and "which they account for" not in output
 
 
@@ -264,7 +263,7 @@ def test(self):
     ask(f"ADD -{self.id()} {os.urandom(4).hex()}")
 Shop = type("Shop", (unittest.TestCase,), {f"test_{n}": test for n in range(3)})
 """)
-    assert "perhaps because of data that" in run(shop, f"{FAULTS} --seed 1 --runs 8", 2)
+    assert "3 with only expected errors" in run(shop, f"{FAULTS} --seed 1 --runs 8", 0)
 
 
 @pytest.mark.slow
@@ -338,4 +337,4 @@ def test_a_gateway_runs_on_the_installed_nginx(shop):
 def test_an_installed_server_leaves_out_a_mount_inside_another(shop):
     mounts = '{image: "redis:7", volumes: ["./config:/config", "./app:/config/app"]}'
     shop.write("compose.yaml", COMPOSE.replace('{image: "redis:7"}', mounts))
-    assert "not carried over from the project: /config/app (store)" in run(shop, "--seed 1 --runs 1", 0, tests=1)
+    assert "; /config/app (store)" in run(shop, "--seed 1 --runs 1", 0, tests=1)

@@ -126,8 +126,8 @@ def test_a_workflow_gives_services_and_variables(project):
 
 
 def test_a_compose_file_needs_no_docker(project):
-    output = project.orrery("test --with compose.yaml:cache --replay 1 -- sh suite 7001")
-    assert "<redis://:*****@127.0.0.1:7001 >" in output
+    output = project.orrery("test --with compose.yaml:cache --replay 1 -- sh suite 7001", REDIS_URL="mine")
+    assert "<mine >" in output
 
 
 @pytest.mark.parametrize("image, is_other", [
@@ -181,8 +181,9 @@ def test_mistakes_are_named(project, servers, words):
 @pytest.mark.slow
 def test_faults_hit_a_short_suite_and_repeat(project):
     project.write("suite", "for n in 1 2 3 4 5 6; do test $(printf quit | /bin/busybox nc 127.0.0.1 6379) = ok; done")
-    output = project.orrery("test --with redis --faults production --seed 1 --runs 4 --jobs 1 -- sh -e suite", 1)
-    again = re.search(r"orrery (test --with redis --faults production --date \S+ --replay .*? -e suite)", output)[1]
+    output = project.orrery("test --with redis --faults production --strict --seed 1 --runs 4 --jobs 1 -- sh -e suite",
+                            1)
+    again = re.search(r"orrery (test --with redis --faults production .*?--replay .*? -e suite)", output)[1]
     assert len({re.findall(r"digest (\w+)", project.orrery(again, 1))[0] for _ in range(2)}) == 1
 
 

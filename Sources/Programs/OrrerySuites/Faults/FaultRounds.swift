@@ -5,7 +5,8 @@ package import OrreryCapture
 /// Deals the faults that suit each distinct request out to the tests that send it, one to a test in each round.
 ///
 /// A round is one run. The faults that find the most come first, and each goes to the test that is free soonest, or to
-/// the cheapest of those. Consecutive seeds make the rounds in their order, and then at least as many runs with random
+/// the cheapest of those. The writes of services have the first rounds to themselves, since their damage may show only
+/// in a later test, which no other fault should interrupt. Consecutive seeds make the rounds in their order, and then at least as many runs with random
 /// faults.
 package struct FaultRounds: Sendable {
   package struct Aim: Equatable, Sendable {
@@ -32,7 +33,10 @@ package struct FaultRounds: Sendable {
       }
     }
     var (next, loads): ([Int], [Int]) = (survey.courses.map { _ in 0 }, [])
-    for aim in Self.aims(in: survey) {
+    let all: [Aim] = Self.aims(in: survey)
+    let (first, rest): ([Aim], [Aim]) = (all.filter(isOfService), all.filter { !isOfService($0) })
+    for aim in first + rest {
+      if aim == rest.first { next = next.map { _ in rounds.count } }
       let choices: [(round: Int, cost: Int, test: Int)] = senders[aim.request].map { test in
         let round: Int? = loads.indices.dropFirst(next[test]).first {
           loads[$0] + aim.fault.load <= Self.capacity
@@ -50,6 +54,10 @@ package struct FaultRounds: Sendable {
   }
 
   package var count: Int { rounds.count }
+
+  private func isOfService(_ aim: Aim) -> Bool {
+    survey.requests[aim.request].faults.contains(.crash)
+  }
 
   private var cycle: UInt64 { sequence(first: 1) { $0 * 2 }.first { $0 >= 2 * count } ?? 1 }
 
@@ -87,13 +95,17 @@ package struct FaultRounds: Sendable {
     for place in planned { all[survey.courses[place].test] = rounds[number][place] }
     // The later tests cannot spoil those, and may send the same requests from other code.
     let room: Int = Self.capacity - planned.map { rounds[number][$0]?.fault.load ?? 0 }.reduce(0, +)
-    for place in survey.courses.indices.dropFirst((planned.last ?? 0) + 1).prefix(room) {
+    let later: [Int] = survey.courses.indices.dropFirst((planned.last ?? 0) + 1).map(\.self)
+    let skipped: Int = Int(draw.purpose(0).below(UInt64(max(0, later.count - room) + 1)))
+    let isOfServices: Bool = rounds[number].values.contains(where: isOfService)
+    for place in later.dropFirst(skipped).prefix(room) {
       let own: [Aim] = survey.courses[place].requests.flatMap { request in
         survey.requests[request].faults.filter { $0.load == 1 }.map {
           Aim(request: request, fault: $0)
         }
       }
-      all[survey.courses[place].test] = draw.purpose(UInt64(place + 1)).element(of: own)
+      all[survey.courses[place].test] = draw.purpose(UInt64(place + 1)).element(
+        of: own.filter { !isOfServices || isOfService($0) })
     }
     return all
   }

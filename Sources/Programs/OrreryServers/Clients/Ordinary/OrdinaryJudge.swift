@@ -102,9 +102,15 @@ struct OrdinaryJudge {
       }
       lapse.witnesses = tests.map(\.episode)
       guard lapse.isLasting, let last = tests.last else { continue }
-      guard lapse.isOfFixture else { return last.test }
+      // A fixture that has used the server may hold a session, whichever connection its pool has given that.
+      let mayBeOfFixture: Bool =
+        suite.isOfTests(lapse.link)
+        && suite.traffic.exchanges.contains {
+          $0.link == lapse.link && $0.isWork && $0.sent.place.phase == .setup
+        }
+      guard lapse.isOfFixture || mayBeOfFixture else { return last.test }
       warnings[suite.episodes[lapse.episode].name] =
-        "\(tests.count) later tests failed, since a connection of a fixture was never reopened"
+        "\(tests.count) later tests failed, since a connection was never reopened; it may be a fixture's"
     }
     return nil
   }

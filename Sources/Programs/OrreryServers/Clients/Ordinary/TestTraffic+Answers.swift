@@ -40,10 +40,12 @@ extension TestTraffic {
   /// Whether a test that never ends may wait for work which an error has ended, or for a lock of an interrupted test.
   func explainsHang(afterInterruption: Bool) -> Bool {
     let waitsForService: Bool = exchanges.contains {
-      isOwn($0) && $0.request?.isHTTP == true && [nil, .unanswered].contains($0.end?.how)
+      isOwn($0) && $0.request?.isHTTP == true
+        && [nil, .unanswered, .abandoned].contains($0.end?.how)
     }
     return !waitsForService
-      && (afterInterruption || unmended.contains { exchanges[$0].end?.how != .unanswered })
+      && (afterInterruption
+        || unmended.contains { [.failed, .cutOff].contains(exchanges[$0].end?.how) })
   }
 
   /// Whether a failure is an assertion that quotes neither an exception nor an HTTP status of a server's error.

@@ -15,7 +15,10 @@ extension TestTraffic {
       where write.request?.meaning.effect == .accumulates {
         let applied: [Exchange] = exchanges.filter { $0.shape == write.shape && $0.isApplied }
         guard let usual = calmCount(of: write.shape), usual > 0, applied.count > usual,
-          applied.contains(where: { $0.sent.time > hit.sent.time })
+          applied.contains(where: {
+            $0.sent.time > hit.sent.time
+              && (!isOfWorker(write) || $0.request?.text == write.request?.text)
+          })
         else { continue }
         let count: String = applied.count == 2 ? "twice" : "\(applied.count) times"
         return

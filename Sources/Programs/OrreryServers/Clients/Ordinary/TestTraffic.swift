@@ -52,6 +52,11 @@ struct TestTraffic {
 
   func isOwn(_ exchange: Exchange) -> Bool { suite.isOfTests(exchange.link) }
 
+  /// Whether nobody calls its sender, which may then be doing the work of an earlier test.
+  func isOfWorker(_ exchange: Exchange) -> Bool {
+    !isOwn(exchange) && !suite.monitor.graph.isCalled(exchange.link.caller)
+  }
+
   /// The places of the exchanges that have gone wrong before the test had its outcome, and not before its fault.
   var troubles: [Int] {
     let start: Instant = episodes.lazy.compactMap(\.hit).first ?? .start
