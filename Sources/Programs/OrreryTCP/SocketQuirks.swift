@@ -18,7 +18,9 @@ extension NetworkStack {
   private static let portReuse: Ratio = .percent(25)
   /// The chance that a read or write which may be short is short.
   private static let shortening: Ratio = .percent(50)
-  /// TCP's default size of a segment. A read ends only where a segment could, so a small message stays whole.
+  /// TCP's default size of a segment.
+  ///
+  /// A read ends only where a segment could, so a small message stays whole.
   private static let smallestSegment: Int = 536
   /// A write takes at least so many bytes, since Linux always has room for a page in a writable socket.
   private static let leastShortWrite: Int = 4_096

@@ -19,7 +19,7 @@ final class EnumeratingNemesis: FaultPlacer, @unchecked Sendable {
   private let targets: Targets
   /// Those that have not been placed, by the names of their tests.
   private var aims: SortedMap<String, FaultRounds.Aim>
-  /// The request that was last reset. Its retries fail too, or a client library would hide the error from its caller.
+  /// The request that was last reset; its retries fail too, or a client library would hide the error from its caller.
   private var refused: (exchange: Exchange, retries: Int)?
   /// How many exchanges it has looked at.
   private var seen: Int = 0

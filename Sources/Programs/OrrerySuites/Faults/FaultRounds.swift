@@ -15,7 +15,7 @@ package struct FaultRounds: Sendable {
     package let fault: RequestSurvey.Fault
   }
 
-  /// The load of one round. A run tells only a hundred failures apart, and a runner may limit its whole time.
+  /// The load of one round; a run tells only a hundred failures apart, and a runner may limit its whole time.
   private static let capacity: Int = 90
   /// The most rounds, so that a cycle divides the distance between two seeds with which a campaign begins.
   private static let mostRounds: Int = 2_048
