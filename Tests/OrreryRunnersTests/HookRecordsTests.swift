@@ -99,7 +99,8 @@ struct HookRecordsTests {
       "\u{1e}pytest\t7\tstarted\t0\n", "t.py::a ", "\u{1e}pytest\t7\tbegan\t0\t\tt.py::a\n",
       "\u{1e}pytest\t7\tfailed\t0\t\tt.py::a\n",
     ]
-    #expect(writes.flatMap { output.read(Array($0.utf8)) } == [.next("t.py::a"), .tearsDown])
+    let boundaries = writes.flatMap { output.read(Array($0.utf8)) }
+    #expect(boundaries == [.next("t.py::a"), .setsUp, .tearsDown])
   }
 
   @Test func `a comment of the hook marks the test that Bats has started again`() {

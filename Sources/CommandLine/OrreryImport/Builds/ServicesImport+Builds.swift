@@ -46,6 +46,11 @@ extension ServicesImport {
       )
     }
     add(standIn: "\(service.name) ran with your own runtime (no image of it is built)")
+    addOmissions(of: service, builtBy: builder)
+    return nil
+  }
+
+  private mutating func addOmissions(of service: ComposeService, builtBy builder: ComposeService) {
     let lost: [String] =
       service.omissions + service.lostVolumes
       + builder.buildArguments.filter { $0.text == nil }.map {
@@ -53,7 +58,6 @@ extension ServicesImport {
       }
       + (builder.hasInterpolatedDockerfile ? ["dockerfile_inline, which uses variables"] : [])
     add(omissions: lost, of: service)
-    return nil
   }
 
   private static func compile(_ build: GoProgram, as name: String)

@@ -136,19 +136,7 @@ extension InstalledServer {
   }
 
   private func mysql(with settings: ServerSettings) -> (setup: [String], command: [String]) {
-    let quoted = { (text: String) -> String in
-      "'\(FileSecrets.Spelling.inSQL.of(text))'"
-    }
-    let (name, user): (String, String) = (
-      "`\(settings.database.replacing("`", with: "``"))`", quoted(settings.user)
-    )
-    let statements: [String] = [
-      "CREATE DATABASE IF NOT EXISTS \(name);",
-      "CREATE USER root IDENTIFIED BY \(quoted(settings.rootPassword));",
-      "GRANT ALL ON *.* TO root WITH GRANT OPTION;",
-      "CREATE USER IF NOT EXISTS \(user) IDENTIFIED BY \(quoted(settings.password));",
-      "GRANT ALL ON \(name).* TO \(user);", "DROP USER root@localhost;",
-    ]
+    let statements: [String] = Self.statementsOfAccounts(in: settings)
     let files: [String] = settings.mounts.filter { path in
       path != ServerSettings.initFolder
         && settings.honouredPaths.dropFirst().contains(where: path.isPath)
@@ -183,6 +171,22 @@ extension InstalledServer {
       Self.shell(includes + script, with: values + [path] + options),
       [path] + options + (settings.skipsGrants ? ["--skip-grant-tables"] : [])
     )
+  }
+
+  private static func statementsOfAccounts(in settings: ServerSettings) -> [String] {
+    let quoted = { (text: String) -> String in
+      "'\(FileSecrets.Spelling.inSQL.of(text))'"
+    }
+    let (name, user): (String, String) = (
+      "`\(settings.database.replacing("`", with: "``"))`", quoted(settings.user)
+    )
+    return [
+      "CREATE DATABASE IF NOT EXISTS \(name);",
+      "CREATE USER root IDENTIFIED BY \(quoted(settings.rootPassword));",
+      "GRANT ALL ON *.* TO root WITH GRANT OPTION;",
+      "CREATE USER IF NOT EXISTS \(user) IDENTIFIED BY \(quoted(settings.password));",
+      "GRANT ALL ON \(name).* TO \(user);", "DROP USER root@localhost;",
+    ]
   }
 
   /// Returns a command that runs lines of shell code; `values` become `$1` and so on, and thus need no quoting.

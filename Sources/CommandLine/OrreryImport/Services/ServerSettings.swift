@@ -48,23 +48,8 @@ struct ServerSettings {
     let isLiteral = { [known] (text: String) -> Bool in
       known.expanding(text[...]) == ComposeVariables().expanding(text[...])
     }
-    var all: [(name: String, text: String, isLiteral: Bool)] =
-      (service.keys[["env"]]?.children ?? []).map {
-        let text: String = $0.value.scalar ?? ""
-        return ($0.step, known.expanding(text[...]), isLiteral(text))
-      }
-    for path in (service.keys[["env_file"]]?.scalars ?? []).reversed() {
-      all += (known.read(service.project.absolute(path)) ?? []).map { ($0.name, $0.text, false) }
-    }
-    let files: [(step: String, value: JSON5Value)] = service.keys[["files"]]?.children ?? []
-    // The official images read NAME_FILE in place of NAME.
-    for (name, path, _) in all where name.hasSuffix("_FILE") {
-      let source: String? = files.first { $0.step == path }?.value.scalar.map(
-        service.project.absolute)
-      let text: String = String(
-        decoding: source.flatMap(FileManager.default.contents) ?? Data(), as: UTF8.self)
-      all.append((String(name.dropLast("_FILE".count)), text.trimmed, false))
-    }
+    let all: [(name: String, text: String, isLiteral: Bool)] = Self.variables(
+      of: service, known: &known, isLiteral: isLiteral)
     for (name, text, isLiteral) in all where value(of: [name]) == nil && !hidden.contains(name) {
       let isName: Bool = ["_USER", "_USERNAME", "_DB", "_DATABASE"].contains(where: name.hasSuffix)
       let isPublic: Bool = isLiteral || isName || kind == .kafka && KafkaImage.isPublic(name)
@@ -83,6 +68,15 @@ struct ServerSettings {
       arguments += value(of: [name]).map { ["--requirepass", $0] } ?? []
       if hidden.contains(name) { hidden.append("command") }
     }
+    readMounts(of: service)
+    published = service.keys[["publish"]]?.scalars ?? []
+    if let image = service.kafkaImage {
+      broker = KafkaBroker(of: image, variables: variables, host: service.role)
+    }
+  }
+
+  private mutating func readMounts(of service: ComposeService) {
+    let files: [(step: String, value: JSON5Value)] = service.keys[["files"]]?.children ?? []
     let copies: [Dockerfile.Copy] = ((try? service.dockerfile())?.copies ?? []).filter { copy in
       honouredPaths.contains(where: copy.target.isPath)
         || arguments.contains { $0.has(copy.target) }
@@ -97,10 +91,30 @@ struct ServerSettings {
         && ([target] + ((try? FileManager.default.contentsOfDirectory(atPath: source)) ?? []))
           .contains { $0.hasSuffix(".sh") }
     }
-    published = service.keys[["publish"]]?.scalars ?? []
-    if let image = service.kafkaImage {
-      broker = KafkaBroker(of: image, variables: variables, host: service.role)
+  }
+
+  /// In the order of their precedence.
+  private static func variables(
+    of service: ComposeService, known: inout ComposeVariables, isLiteral: (String) -> Bool
+  ) -> [(name: String, text: String, isLiteral: Bool)] {
+    var all: [(name: String, text: String, isLiteral: Bool)] =
+      (service.keys[["env"]]?.children ?? []).map {
+        let text: String = $0.value.scalar ?? ""
+        return ($0.step, known.expanding(text[...]), isLiteral(text))
+      }
+    for path in (service.keys[["env_file"]]?.scalars ?? []).reversed() {
+      all += (known.read(service.project.absolute(path)) ?? []).map { ($0.name, $0.text, false) }
     }
+    let files: [(step: String, value: JSON5Value)] = service.keys[["files"]]?.children ?? []
+    // The official images read NAME_FILE in place of NAME.
+    for (name, path, _) in all where name.hasSuffix("_FILE") {
+      let source: String? = files.first { $0.step == path }?.value.scalar.map(
+        service.project.absolute)
+      let text: String = String(
+        decoding: source.flatMap(FileManager.default.contents) ?? Data(), as: UTF8.self)
+      all.append((String(name.dropLast("_FILE".count)), text.trimmed, false))
+    }
+    return all
   }
 
   private var isMySQL: Bool { [.mysql, .mariadb].contains(kind) }

@@ -41,13 +41,9 @@ extension ServicesImport {
         } catch {
           // Whether the tests need it shows when they run.
           guard isChoosable, kept.count > 1 else { throw error }
-          unstarted.append(
-            (
-              service.name,
-              service.kind == nil
-                ? "its image \(service.image) is not on this machine"
-                : "no installed server can replace it; name it in --with to see why"
-            ))
+          let lack: String = "its image \(service.image) is not on this machine"
+          let other: String = "no installed server can replace it; name it in --with to see why"
+          unstarted.append((service.name, service.kind == nil ? lack : other))
         }
         continue
       }

@@ -239,10 +239,7 @@ struct ServerOptions: Sendable {
     _ = try section.optional("substitute")?.words()
     programs[programs.count - 1].hasRunnerVariables =
       try section.value("runner_variables", default: .flag(false)).boolean()
-    let role: StrictValue? = section.optional("servers", otherwise: "the first role")
-    let used: [String] = roles.filter { !cluster.nodes(of: $0).isEmpty }
-    let chosen: String? = try role?.choice(of: "role", among: used) ?? used.first
-    servers = chosen.map(cluster.nodes(of:))?.filter { !isSpare($0) } ?? []
+    try read(serversOfClients: &section, among: roles)
     if let value = section.optional("templates") {
       try read(templates: value, hasWorkload: name != nil, hasRunner: runner != nil)
     }
@@ -255,6 +252,15 @@ struct ServerOptions: Sendable {
       return
     }
     try read(workload: name, in: &section, mappedBy: http)
+  }
+
+  private mutating func read(serversOfClients section: inout StrictObject, among roles: [String])
+    throws(ScenarioError)
+  {
+    let role: StrictValue? = section.optional("servers", otherwise: "the first role")
+    let used: [String] = roles.filter { !cluster.nodes(of: $0).isEmpty }
+    let chosen: String? = try role?.choice(of: "role", among: used) ?? used.first
+    servers = chosen.map(cluster.nodes(of:))?.filter { !isSpare($0) } ?? []
   }
 
   /// Reads the options of the workload that drivers perform; `http` is its mapping to requests, if it has one.

@@ -29,10 +29,7 @@ struct TestCommand {
     var control: TestControl? = try TestControl(context)
     let changed: ChangedTests? = try ChangedTests(context)
     let services: TestServices? = try servers()
-    let base: JSON5Value =
-      try services.map { (services) throws(CommandFailure) in
-        try services.all.scenario(of: services.all.lineups[0])
-      } ?? .object(of: [])
+    let base: JSON5Value = try Self.base(of: services)
     let runner: TestRunner = TestRunner(
       of: (services?.all.wordsOfFolder ?? []) + context.arguments.words,
       with: TestScenario.environment(of: base), in: context)
@@ -56,9 +53,7 @@ struct TestCommand {
     try variations.adoptRunName(for: scenario, in: context)
     var context: CommandContext = context
     if let preset = context.arguments[.faults], let gate {
-      scenario.addFaults(of: preset, lasting: gate.calm.length)
-      scenario.judgeAsOrdinary(by: gate.calm.section)
-      context.caveats += gate.caveats
+      Self.add(faults: preset, after: gate, to: &scenario, in: &context)
       control?.note(length: gate.calm.length)
     }
     // The faults are placed before this, so that a replay with fewer variations has the same ones.
@@ -66,12 +61,35 @@ struct TestCommand {
     let path: String = try scenario.write()
     let campaign: TestCampaign = TestCampaign(
       context, date: date, base: changed?.commit, control: control, gate: gate)
-    if prepared.isBuilt {
+    return try start(
+      campaign, ofScenarioAt: path, builtSince: prepared.isBuilt ? began : nil, in: context)
+  }
+
+  private func start(
+    _ campaign: TestCampaign, ofScenarioAt path: String, builtSince began: Date?,
+    in context: CommandContext
+  ) throws(CommandFailure) -> ExitCode {
+    if let began {
       try BuildStamp.record(
         forScenarioAt: path, builtSince: began, by: campaign.replayCommand, in: context)
     }
     guard let seed = context.arguments[.replay] else { return try campaign.run(scenarioAt: path) }
     return try TestReplay(context).run(seed, ofScenarioAt: path)
+  }
+
+  private static func base(of services: TestServices?) throws(CommandFailure) -> JSON5Value {
+    try services.map { (services) throws(CommandFailure) in
+      try services.all.scenario(of: services.all.lineups[0])
+    } ?? .object(of: [])
+  }
+
+  private static func add(
+    faults preset: String, after gate: FaultGate, to scenario: inout TestScenario,
+    in context: inout CommandContext
+  ) {
+    scenario.addFaults(of: preset, lasting: gate.calm.length)
+    scenario.judgeAsOrdinary(by: gate.calm.section)
+    context.caveats += gate.caveats
   }
 
   /// Runs all tests once, and returns the selectors of those that a change affects.

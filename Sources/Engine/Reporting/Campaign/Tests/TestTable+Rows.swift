@@ -87,13 +87,11 @@ extension TestTable {
     let unnamedFailures: Int =
       sensitive.contains(where: \.isUnnamed) ? 0 : suite?.unnamedFailed.most ?? 0
     let known: Int = rows.count { $0.isKnown == true }
+    let judged = { (verdict: FailedTest.Verdict) in rows.count { $0.verdict == verdict } }
     return [
-      item(
-        rows.count { $0.verdict == .wrongAnswer }, "with a wrong answer", "with wrong answers", nil),
-      item(
-        rows.count { $0.verdict == .wrongWrite }, "with a wrong write", "with wrong writes", nil),
-      item(
-        rows.count { $0.verdict == .afterHeal }, "fails after the heal", "fail after the heal", nil),
+      item(judged(.wrongAnswer), "with a wrong answer", "with wrong answers", nil),
+      item(judged(.wrongWrite), "with a wrong write", "with wrong writes", nil),
+      item(judged(.afterHeal), "fails after the heal", "fail after the heal", nil),
       item(count(.flaky), "flaky", "flaky", nil),
       item(count(.alwaysFails), "always fails", "always fail", "failed"),
       item(count(.failsWhenRun), "fails whenever it runs", "fail whenever they run", nil),

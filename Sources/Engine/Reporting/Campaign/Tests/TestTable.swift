@@ -100,12 +100,9 @@ package struct TestTable {
       let findings: [CampaignResult.Group] = own.isEmpty && tally.failed > 0 ? shared : own
       let isDoubted: Bool =
         !findings.isEmpty && findings.allSatisfy { touched.contains($0.example.signature) }
-      let isOfLeftovers: Bool =
-        findings.isEmpty && tally.failed > 0 && leftovers.contains(where: tally.isSubject)
-      let known: Standing? =
-        isDoubted
-        ? .undecided
-        : isOfLeftovers ? .expectedErrors : Self.standing(by: findings) ?? unseen[tally.id]
+      let isOfLeftovers: Bool = findings.isEmpty && leftovers.contains(where: tally.isSubject)
+      let usual: Standing? = Self.standing(by: findings) ?? unseen[tally.id]
+      let known: Standing? = isDoubted ? .undecided : isOfLeftovers ? .expectedErrors : usual
       return Test(
         tally: tally, name: Self.name(of: tally, isUnique: namesakes[tally.name] == 1),
         standing: known ?? Self.standing(of: tally, in: runs, namesPasses: namesPasses),

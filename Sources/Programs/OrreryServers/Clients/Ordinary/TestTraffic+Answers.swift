@@ -53,11 +53,11 @@ extension TestTraffic {
   /// Only a runner's hook knows that it is an assertion. An application may run inside the test's process, where its
   /// replies cross no network.
   static func isAboutAnswer(_ test: FailedTest) -> Bool {
-    guard let kind = test.errorClass, assertionClasses.contains(where: kind.hasSuffix) else {
+    guard let type = test.errorClass, assertionClasses.contains(where: type.hasSuffix) else {
       return false
     }
     // The message may begin with that class, and ends with its line.
-    let message: Substring = (test.message ?? "").trimmingPrefix(kind)
+    let message: Substring = (test.message ?? "").trimmingPrefix(type)
     let words: [Substring] = message.replacing(/:\d+\)$/, with: "").split {
       !$0.isLetter && !$0.isNumber
     }
