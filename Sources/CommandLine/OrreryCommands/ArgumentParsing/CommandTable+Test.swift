@@ -17,7 +17,8 @@ extension CommandSpecification {
       .value(
         .host, "SERVICE", .text,
         help:
-          "Give the tests the variables, folder and host names of this Compose service (default: one named test, or with --faults the only one built from your files)."
+          "Give the tests the variables, folder and host names of this Compose service "
+          + "(default: one named test, or with --faults the only one built from your files)."
       ),
       .value(
         .setup, "COMMAND", .text,

@@ -9,12 +9,13 @@ import Text
 extension InstalledServer {
   /// Shell code that runs the scripts in `/docker-entrypoint-initdb.d` as the official images do.
   ///
-  /// It needs the variable `client`, a command that takes SQL on stdin, and a function `load` that takes a file. A script
-  /// that is not executable is sourced, and may call the images' function `docker_process_sql`.
+  /// It needs the variable `client`, a command that takes SQL on stdin, and a function `load` that takes a file. A
+  /// script that is not executable is sourced, and may call the images' function `docker_process_sql`.
   private static let initialisation: String = """
     for file in \(ServerSettings.initFolder)/*; do case $file in *.sh) if test -x "$file"; then "$file"; else \
     client=$client bash -ec 'docker_process_sql() { $client "$@"; }; . "$0"' "$file"; fi;; *.sql) load "$file";; \
-    *.sql.gz) gunzip <"$file" >/tmp/load.sql; load /tmp/load.sql;; *.sql.xz) xzcat "$file" >/tmp/load.sql; load /tmp/load.sql;; \
+    *.sql.gz) gunzip <"$file" >/tmp/load.sql; load /tmp/load.sql;; \
+    *.sql.xz) xzcat "$file" >/tmp/load.sql; load /tmp/load.sql;; \
     *.sql.zst) zstd -dc "$file" >/tmp/load.sql; load /tmp/load.sql;; esac; done
     """
 
@@ -103,7 +104,8 @@ extension InstalledServer {
           ? "{ cat /etc/rabbitmq/\(name) 2>/dev/null || :; }" : ":"
       }
       let script: String =
-        #"{ printf '%s\n' "$@"; \#(own("rabbitmq.conf")); } >rabbitmq.conf; \#(own("enabled_plugins")) >plugins; test -s plugins || rm plugins; umask 077; echo orrery >.erlang.cookie"#
+        #"{ printf '%s\n' "$@"; \#(own("rabbitmq.conf")); } >rabbitmq.conf; \#(own("enabled_plugins")) >plugins; "#
+        + #"test -s plugins || rm plugins; umask 077; echo orrery >.erlang.cookie"#
       return (Self.shell([script], with: lines), head)
     }
   }
@@ -161,7 +163,8 @@ extension InstalledServer {
       #""$@" --skip-networking --init-file=/tmp/init.sql 2>/tmp/log & server=$!"#,
       "until grep -qs 'ready for conn' /tmp/log; do kill -0 $server || ! cat /tmp/log; sleep 0.1; "
         + "kill -0 $server; done",
-      #"export MYSQL_PWD=$password; client="mysql --no-defaults -h localhost -u root $database"; load() { $client <"$1"; }"#,
+      #"export MYSQL_PWD=$password; client="mysql --no-defaults -h localhost -u root $database""#,
+      #"load() { $client <"$1"; }"#,
       Self.initialisation, "kill $server; wait $server",
     ]
     let values: [String] = [

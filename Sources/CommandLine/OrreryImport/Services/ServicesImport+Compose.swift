@@ -90,8 +90,8 @@ extension ServicesImport {
     return kept.filter(isFirst) + kept.filter { !isFirst($0) }
   }
 
-  /// Returns the Compose services named in `chosen`, or if that is empty all whose profile is on or that have none, together with the
-  /// services that they depend on.
+  /// Returns the Compose services named in `chosen`, or if that is empty all whose profile is on or that have none,
+  /// together with the services that they depend on.
   private func services(
     of project: ComposeProject, only chosen: [String]
   ) throws(CommandFailure) -> [ComposeService] {
@@ -114,7 +114,8 @@ extension ServicesImport {
 
   /// Adds one Compose service to the simulated servers, and points the server's own clients to it.
   ///
-  /// Any other variable, such as `DATABASE_URL`, could override a default of the project, which a Compose file relies on.
+  /// Any other variable, such as `DATABASE_URL`, could override a default of the project, which a Compose file relies
+  /// on.
   ///
   /// `convert` must have been called on the service.
   private mutating func add(
@@ -265,7 +266,7 @@ extension ServicesImport {
       + disk(holding: keys[["files"]])
   }
 
-  /// The key that puts `/run/secrets` on the disk if it has some of these files, since `/run` starts empty without an image.
+  /// The key that puts `/run/secrets` on the disk for such files, since `/run` starts empty without an image.
   static func disk(holding files: JSON5Value?) -> [(key: String, value: JSON5Value)] {
     files?.children.contains { $0.step.hasPrefix("/run/secrets/") } == true
       ? [("disk", .list([.text("/run/secrets")]))] : []

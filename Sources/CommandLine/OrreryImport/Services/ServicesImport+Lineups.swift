@@ -132,8 +132,8 @@ extension ServicesImport {
     allowForStart(of: nil)
   }
 
-  /// Finds the service in which the tests run: the one that the user names, one named as tests are, or the only one that
-  /// is made from the project's files.
+  /// Finds the service in which the tests run: the one that the user names, one named as tests are, or the only one
+  /// that is made from the project's files.
   mutating func chooseHost(among all: [ComposeService]) throws(CommandFailure) {
     let named: ComposeService? = all.first {
       choice.host.map { [$0] }?.contains($0.name) ?? ComposeService.usualTestNames.contains($0.name)

@@ -14,7 +14,8 @@ extension ServicesImport {
   /// The image's own site, and the script that adds its user.
   private static let imageSite: (path: String, text: String) = (
     "/etc/nginx/conf.d/default.conf",
-    "server { listen 80; server_name localhost; location / { root /usr/share/nginx/html; index index.html index.htm; } }"
+    "server { listen 80; server_name localhost; "
+      + "location / { root /usr/share/nginx/html; index index.html index.htm; } }"
   )
   private static let addingUser: [String] = [
     "grep -q ^nginx: /etc/passwd || echo nginx:x:1101:1101::/:/bin/false >>/etc/passwd",

@@ -1,4 +1,4 @@
-/// Evaluates what stands in a `${{ … }}` of a GitHub workflow: literals, names, `!`, `==`, `!=`, `&&`, `||` and brackets.
+/// Evaluates a `${{ … }}` of a GitHub workflow: literals, names, `!`, `==`, `!=`, `&&`, `||` and brackets.
 ///
 /// Every value is a text, and nil is one that only GitHub knows. Such a value counts as unset before `||`, as a secret
 /// is in a fork.

@@ -4,7 +4,7 @@ import OrrerySuites
 import ProtocolKit
 import Simulation
 
-/// The nemesis of one of the `FaultRounds`: it hits one known request of each test, in the instant in which that is sent.
+/// The nemesis of one of the `FaultRounds`: it hits one known request of each test, just as that is sent.
 ///
 /// Only the thread of its run calls it.
 final class EnumeratingNemesis: FaultPlacer, @unchecked Sendable {

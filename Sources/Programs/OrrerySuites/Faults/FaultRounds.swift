@@ -6,8 +6,8 @@ package import OrreryCapture
 ///
 /// A round is one run. The faults that find the most come first, and each goes to the test that is free soonest, or to
 /// the cheapest of those. The writes of services have the first rounds to themselves, since their damage may show only
-/// in a later test, which no other fault should interrupt. Consecutive seeds make the rounds in their order, and then at least as many runs with random
-/// faults.
+/// in a later test, which no other fault should interrupt. Consecutive seeds make the rounds in their order, and then
+/// at least as many runs with random faults.
 package struct FaultRounds: Sendable {
   package struct Aim: Equatable, Sendable {
     /// A place among the survey's requests.

@@ -103,7 +103,8 @@ struct CalmSuite {
     let time: String = TestForecast.words(
       for: seconds * (Double(rounds.count) / Double(jobs)).rounded(.up))
     return
-      "plan: \(TextLayout.counted(all.writes, noun: "write")) and \(TextLayout.counted(all.reads, noun: "read")) get their faults in "
+      "plan: \(TextLayout.counted(all.writes, noun: "write")) and "
+      + "\(TextLayout.counted(all.reads, noun: "read")) get their faults in "
       + "\(TextLayout.counted(rounds.count, noun: "run")), which may take \(time); random faults follow"
   }
 

@@ -198,7 +198,8 @@ struct TestSummary {
     let tested: [String] =
       ReachReport(review).requests.map {
         [
-          "\($0.testedWrites) of \(TextLayout.counted($0.writes, noun: "write")) and \($0.testedReads) of \(TextLayout.counted($0.reads, noun: "read")) tested"
+          "\($0.testedWrites) of \(TextLayout.counted($0.writes, noun: "write")) and "
+            + "\($0.testedReads) of \(TextLayout.counted($0.reads, noun: "read")) tested"
         ]
       } ?? []
     return (table.faulted == 0 ? [] : [met]) + tested

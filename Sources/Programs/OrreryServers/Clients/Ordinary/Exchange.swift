@@ -14,7 +14,7 @@ struct Exchange {
     case cutOff
     /// The client has waited, and has then closed the connection.
     case abandoned
-    /// Its test has had its outcome first. A client may give up without a sign, as on a connection that is not yet open.
+    /// Its test has had its outcome first. A client may give up without a sign, as while it connects.
     case unanswered
     /// The client has closed the connection without waiting.
     case dropped

@@ -30,7 +30,7 @@ final class TestEpisodes {
     var end: Instant?
     /// The place of its first exchange in `Traffic.exchanges`.
     var firstExchange: Int
-    /// Whether no earlier fault can still tell: none has cost a server its memory, and every lost connection is replaced.
+    /// Whether no earlier fault can still tell: none has cost a server its memory, and no connection is missing.
     var beginsWell: Bool = true
     /// Whether the test program has started a thread, or has awaited two replies at once.
     var isConcurrent: Bool = false
