@@ -57,8 +57,8 @@ import Text
     }
   }
 
-  /// The keys of single kinds of fault are left to the generated lists, which have their meanings.
-  /// The sections `axes`, `interventions` and `capsule` are explained with the commands that use them.
+  // The keys of single kinds of fault are left to the generated lists, which have their meanings.
+  // The sections `axes`, `interventions` and `capsule` are explained with the commands that use them.
   @Test func `the pages explain every key of the decoder`() throws {
     let text: String = try [
       "reference/scenarios", "reference/faults", "guides/review", "guides/study", "guides/capsules",
