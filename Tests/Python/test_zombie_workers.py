@@ -81,8 +81,9 @@ def campaign(lab, version, code):
 
 
 @pytest.mark.slow
-def test_a_zombie_that_shows_only_after_an_interrupted_test_is_no_pass(lab):
-    assert re.search(r"damage by a service: .*a job was done twice", campaign(lab, "unfenced", 2))
+def test_a_zombie_does_its_job_again(lab):
+    output = campaign(lab, "unfenced", 1)
+    assert "a job was done twice" in output and "cause: process-pause at worker" in output
 
 
 @pytest.mark.slow
