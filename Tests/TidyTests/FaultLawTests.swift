@@ -23,7 +23,6 @@ struct FaultLawTests {
     ],
     "NemesisMode.swift": ["cut clog crash powerLoss pause stalledDisk", "powerLoss crash"],
     "Nemesis+Moves.swift": ["stalledDisk slowDisk powerLoss"],
-    "TestEpisodes.swift": ["connectionDrop httpDelay"],
     "PerTestNemesis.swift": [
       "httpError httpDelay httpTruncation lostReply connectionReset connectionDrop crash powerLoss gracefulStop "
         + "processKill processPause cut"

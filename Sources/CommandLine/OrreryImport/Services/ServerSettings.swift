@@ -240,10 +240,15 @@ struct ServerSettings {
     return all.filter { !["_URL", "_URI", "PASSWORD", "_PWD"].contains(where: $0.name.hasSuffix) }
   }
 
-  /// Whether the server's own client library or tool reads a variable, and only for what its caller leaves open.
-  static func isOfClientLibrary(_ name: String) -> Bool {
+  /// Whether a variable cannot override a project's own default, so that the tests of a Compose file may get it.
+  ///
+  /// A server's own clients read theirs only for what the caller leaves open. Kafka's names the one listener that the
+  /// tests can reach.
+  static func suitsComposeFile(_ name: String) -> Bool {
     name.hasPrefix("PG")
-      || ["MYSQL_HOST", "MYSQL_TCP_PORT", "MYSQL_PWD", "ETCDCTL_ENDPOINTS"].contains(name)
+      || [
+        "MYSQL_HOST", "MYSQL_TCP_PORT", "MYSQL_PWD", "ETCDCTL_ENDPOINTS", "KAFKA_BOOTSTRAP_SERVERS",
+      ].contains(name)
   }
 
   private static func escaped(_ text: String) -> String { FileSecrets.Spelling.inURL.of(text) }

@@ -153,7 +153,7 @@ extension ServicesImport {
       let mapping: String? = keys[["publish"]]?.scalars.first { $0.hasSuffix(":" + settings.port) }
       let variables: [Variable] =
         mapping.map { settings.variablesOfClients(at: String($0.prefix { $0 != ":" })) } ?? []
-      add(variables.filter { inventingVariables || ServerSettings.isOfClientLibrary($0.name) })
+      add(variables.filter { inventingVariables || ServerSettings.suitsComposeFile($0.name) })
     }
     add(role: service.role, count: .integer(service.replicas), keys: keys)
   }

@@ -30,13 +30,22 @@ extension CampaignReview {
     return [Caveat(.undecided, about: "laps", text)]
   }
 
-  /// The failures that may only be load, since no run within the tolerance has told.
+  /// The failures that may only be load or leftover data, since no rerun has told.
   private var openFailures: [Caveat] {
-    result.groups.filter { $0.cause?.isUndecided == true }.map { group in
-      let name: String = group.example.subject?.test?.fullName ?? "the command"
+    result.groups.filter { $0.cause?.isUndecided == true || $0.mayBeOfLeftovers }.map { group in
+      let test: FailedTest? = group.example.subject?.test
+      let (subject, words): (String, String) =
+        test?.followsInterruption == true
+        ? (
+          "leftover data",
+          "after an interrupted test, and it is open whether it needs that test's data"
+        )
+        : (
+          "tolerance",
+          "under stalls beyond --tolerance, and it is open whether it fails without them"
+        )
       return Caveat(
-        .undecided, about: "tolerance",
-        "\(name) has failed under stalls beyond --tolerance, and it is open whether it fails without them",
+        .undecided, about: subject, "\(test?.fullName ?? "the command") has failed \(words)",
         touching: [group.example.signature])
     }
   }
@@ -143,5 +152,12 @@ extension Caveat {
     Caveat(
       .neverStarted, "the cluster never started, so nothing was tested; check its set-up",
       touching: starts.map(\.signature))
+  }
+}
+
+extension CampaignResult.Group {
+  /// Whether its cause may yet show that it comes from the data of an interrupted test.
+  package var mayBeOfLeftovers: Bool {
+    cause == nil && example.subject?.test?.followsInterruption == true
   }
 }

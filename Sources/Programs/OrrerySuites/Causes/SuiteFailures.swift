@@ -37,8 +37,8 @@ package struct SuiteFailures {
   /// How many overloaded seeds of a failure are run within the tolerance; unless it needs load, the first fails again.
   private static let seedsWithinTolerance: Int = 2
 
-  /// How many failing seeds are run with only the fault of the failed test, before its failure is put down to others.
-  private static let seedsWithOwnFault: Int = 3
+  /// How many failing seeds are run without their interrupted tests, before a failure is put down to those.
+  private static let seedsWithoutInterruption: Int = 3
 
   private let draws: MachineDraws
   /// The lowest seeds in which each signature has shown, apart for the runs with and without overload.
@@ -160,22 +160,38 @@ package struct SuiteFailures {
     return .settled(Self.load(in: overloaded[0], isOpen: isOpen, in: lab))
   }
 
-  /// A test may fail from the data that an interrupted one has left, so its own fault must be enough for its failure.
+  /// A test may fail from the data that an interrupted one has left, so it must also fail with no test interrupted.
+  ///
+  /// That is a run with only its own fault, or with only those of the tests that have passed: what a service does wrong
+  /// there may show later.
   private func standing(of failure: SuiteFailure, from starts: [ChangedRun], in lab: CauseLab)
     -> Standing
   {
     guard failure.test?.followsInterruption == true, lab.command.faults == .aimed,
       let name = failure.unit?.name
     else { return .flaky(starts) }
-    for (place, start) in starts.prefix(Self.seedsWithOwnFault).enumerated() {
-      let answer: RerunAnswer? = lab.reruns.report(
-        of: start.with { $0.choice.faultedTests = [name] })?.answer(about: failure)
-      if answer == .sameFailure || answer == .undecided { return .flaky(Array(starts[place...])) }
+    var isOpen: Bool = false
+    for (place, start) in starts.prefix(Self.seedsWithoutInterruption).enumerated() {
+      let faulted: [RerunReport.Test] =
+        lab.reruns.report(of: start)?.tests.filter { $0.fault != nil } ?? []
+      let earlier: [String] = faulted.prefix { $0.name.selectable.name != name }.filter {
+        $0.status == .passed
+      }
+      .map(\.name.selectable.name)
+      for tests in [[name], earlier] where !tests.isEmpty {
+        let answer: RerunAnswer? = lab.reruns.report(
+          of: start.with { $0.choice.faultedTests = tests })?
+          .answer(about: failure)
+        if answer == .sameFailure { return .flaky(Array(starts[place...])) }
+        isOpen = isOpen || answer ?? .undecided == .undecided
+      }
     }
     var cause: FailureCause = FailureCause(
-      "it follows a test that a fault has interrupted, and its own fault is not enough",
-      kinds: [FailureCause.faultKind], seed: starts[0].seed)
-    cause.isOfLeftovers = true
+      isOpen
+        ? "unknown; it follows a test that a fault has interrupted"
+        : "the data of a test that a fault has interrupted",
+      kinds: isOpen ? [] : [FailureCause.faultKind], seed: starts[0].seed)
+    (cause.isOfLeftovers, cause.isUndecided) = isOpen ? (nil, true) : (true, nil)
     return .settled(cause)
   }
 

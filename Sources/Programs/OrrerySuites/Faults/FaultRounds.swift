@@ -6,7 +6,7 @@ package import OrreryCapture
 ///
 /// A round is one run. The faults that find the most come first, and each goes to the test that is free soonest, or to
 /// the cheapest of those. The writes of services have the first rounds to themselves, since their damage may show only
-/// in a later test, which no other fault should interrupt. Consecutive seeds make the rounds in their order, and then
+/// in the next test, which therefore gets no fault. Consecutive seeds make the rounds in their order, and then
 /// at least as many runs with random faults.
 package struct FaultRounds: Sendable {
   package struct Aim: Equatable, Sendable {
@@ -40,6 +40,7 @@ package struct FaultRounds: Sendable {
       let choices: [(round: Int, cost: Int, test: Int)] = senders[aim.request].map { test in
         let round: Int? = loads.indices.dropFirst(next[test]).first {
           loads[$0] + aim.fault.load <= Self.capacity
+            && (!isOfService(aim) || rounds[$0][test - 1] == nil && rounds[$0][test + 1] == nil)
         }
         return (round ?? loads.count, survey.courses[test].requests.count, test)
       }
@@ -93,19 +94,18 @@ package struct FaultRounds: Sendable {
       turn == 0 ? 0 : Int(draw.below(UInt64(places.count))))
     var all: SortedMap<String, Aim> = SortedMap()
     for place in planned { all[survey.courses[place].test] = rounds[number][place] }
+    guard !rounds[number].values.contains(where: isOfService) else { return all }
     // The later tests cannot spoil those, and may send the same requests from other code.
     let room: Int = Self.capacity - planned.map { rounds[number][$0]?.fault.load ?? 0 }.reduce(0, +)
     let later: [Int] = survey.courses.indices.dropFirst((planned.last ?? 0) + 1).map(\.self)
     let skipped: Int = Int(draw.purpose(0).below(UInt64(max(0, later.count - room) + 1)))
-    let isOfServices: Bool = rounds[number].values.contains(where: isOfService)
     for place in later.dropFirst(skipped).prefix(room) {
       let own: [Aim] = survey.courses[place].requests.flatMap { request in
         survey.requests[request].faults.filter { $0.load == 1 }.map {
           Aim(request: request, fault: $0)
         }
       }
-      all[survey.courses[place].test] = draw.purpose(UInt64(place + 1)).element(
-        of: own.filter { !isOfServices || isOfService($0) })
+      all[survey.courses[place].test] = draw.purpose(UInt64(place + 1)).element(of: own)
     }
     return all
   }

@@ -2,6 +2,7 @@ import Determinism
 import Exploration
 import OrreryPlatform
 import ProtocolKit
+import Reporting
 import Terminal
 
 /// Which runs a campaign has and when it stops, as its options and a resumed campaign determine together.
@@ -70,9 +71,8 @@ struct CampaignExtent {
       return "the rest of its time is for finding causes"
     }
     let failures: Int = result.groups.count {
-      // Its cause may yet show that it comes from the data of an interrupted test.
-      let isInDoubt: Bool = $0.cause == nil && $0.example.subject?.test?.followsInterruption == true
-      return tolerated?.isNew($0) != false && causes?.mayBeSensitiveToLoad($0) != true && !isInDoubt
+      tolerated?.isNew($0) != false && causes?.mayBeSensitiveToLoad($0) != true
+        && !$0.mayBeOfLeftovers
     }
     if failures >= mostFailures, !hasNeverStarted { return "enough distinct failures" }
     if let patience = limits.quiet_seconds, now.timeIntervalSince(behaviours.since) >= patience {

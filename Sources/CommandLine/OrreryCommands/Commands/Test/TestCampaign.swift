@@ -68,7 +68,6 @@ struct TestCampaign {
     var campaign: FinishedCampaign = try CampaignRunner.run(options(for: path), in: context)
     // The tests start after the boot, so few boots leave nothing about them untested.
     campaign.review.bootShortages = []
-    campaign.review.caveats += doubt(aboutLeftoversIn: campaign.review.result)
     if context.options.wantsJSON || context.options.wantsPlain {
       try CampaignReporter(campaign).write()
     } else {
@@ -78,17 +77,6 @@ struct TestCampaign {
       suggestLongerSearch(after: campaign)
     }
     return campaign.exitCode
-  }
-
-  /// What a service does wrong under one test's fault may show only in later tests, just as leftover data does.
-  private func doubt(aboutLeftoversIn result: CampaignResult) -> [Caveat] {
-    guard gate?.scenario.hasOwnServices == true,
-      let first = result.leftoverGroups.first?.example.subject?.test
-    else { return [] }
-    let text: String =
-      "\(first.fullName) failed after a fault had interrupted an earlier test; "
-      + "that may be leftover data, or damage by a service: \(first.message ?? first.course)"
-    return [Caveat(.undecided, about: "leftover data", text)]
   }
 
   /// Says that a pass rests on few runs, if the default limit on time has ended the campaign.

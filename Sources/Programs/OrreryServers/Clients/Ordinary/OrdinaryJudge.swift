@@ -16,8 +16,8 @@ struct OrdinaryJudge {
   private var warnings: SortedMap<String, String> = SortedMap()
   /// The tests whose failures in the first pass are findings.
   private var failed: [TestName] = []
-  /// The first episode whose test has failed, and so may have left its data behind.
-  private var firstInterrupted: Int?
+  /// The episodes whose tests have failed, and so may have left their data behind, in their order.
+  private var interrupted: [Int] = []
   /// Why the tests of the run cannot be said to pass, if none is a finding.
   private(set) var doubt: String?
   /// How many tests the runner itself has skipped in the last pass.
@@ -31,7 +31,7 @@ struct OrdinaryJudge {
     suite.closePass()
     guard !suite.isOver else { return judge(afterHeal: &outcome) }
     let all: [FailedTest] = outcome.failures.map(\.test).filter { !isLeftOut($0) }
-    firstInterrupted = all.map { suite.places(of: name(of: $0)).first ?? 0 }.min()
+    interrupted = all.map { suite.places(of: name(of: $0)).first ?? 0 }.sorted()
     let stuck: FailedTest? = lastWitness(among: all)
     let verdicts: [FailedTest?] = all.map {
       $0 == stuck ? $0.judged(.afterHeal) : finding(in: $0, hasHung: hasHung)
@@ -68,15 +68,17 @@ struct OrdinaryJudge {
     let own: TestTraffic = TestTraffic(of: name(of: test), in: suite)
     guard own.episodes.last?.followsFault == true else { return test }
     let start: Int = own.episodes.startIndex
-    let followsInterruption: Bool = firstInterrupted ?? .max < start
+    let lastInterrupted: Int? = interrupted.last { $0 < start }
+    let followsInterruption: Bool = lastInterrupted != nil
     if hasHung, test.status == .unfinished {
       return !suite.options.isStrict && own.explainsHang(afterInterruption: followsInterruption)
         ? nil : test
     }
-    let isMisled: Bool =
-      own.isMisled(test)
-      && (own.fault != nil
-        || !followsInterruption && own.troubles.isEmpty && suite.episodes[start].beginsWell)
+    // Without a fault of its own, it may be the first to show what went wrong in a test that has passed.
+    let isWitness: Bool =
+      own.troubles.isEmpty && suite.episodes[start].beginsWell
+      && suite.episodes[(lastInterrupted.map { $0 + 1 } ?? 0)..<start].contains { $0.fault != nil }
+    let isMisled: Bool = own.isMisled(test) && (own.fault != nil || isWitness)
     guard isMisled else { return suite.options.isStrict ? test : nil }
     var found: FailedTest = test.judged(.wrongAnswer)
     found.followsInterruption = followsInterruption && !suite.options.isStrict ? true : nil
@@ -127,7 +129,7 @@ struct OrdinaryJudge {
       }
       var test: FailedTest = FailedTest(of: result).judged(.wrongWrite)
       (test.error, test.message) = ("\"a write was applied twice\"", words)
-      test.followsInterruption = firstInterrupted ?? .max < own.episodes.startIndex ? true : nil
+      test.followsInterruption = interrupted.contains { $0 < own.episodes.startIndex } ? true : nil
       outcome.reject(test)
     }
   }
@@ -143,7 +145,7 @@ struct OrdinaryJudge {
     outcome.reconsider { test in
       guard !isLeftOut(test), !failed.contains(test.logName),
         !suite.options.unrepeatable.contains(test.logName.name),
-        firstInterrupted == nil || isStuck || test.status == .unfinished
+        interrupted.isEmpty || isStuck || test.status == .unfinished
       else { return nil }
       return test.judged(.afterHeal)
     }

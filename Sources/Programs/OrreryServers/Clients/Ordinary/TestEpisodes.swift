@@ -260,7 +260,9 @@ final class TestEpisodes {
       let entry: FaultPlan.Entry = state.plan.entries[place]
       episodes[last].followsFault = true
       begun[place] = words(for: entry)
-      if [.connectionDrop, .httpDelay].contains(entry.fault.kind) { silent.append(place) }
+      if entry.fault.kind.layer.picksConnections, entry.fault.kind.has(.delaysReplies) {
+        silent.append(place)
+      }
       guard !entry.fault.kind.layer.picksConnections else { continue }
       (isInOutage, traffic.isInOutage) = (true, true)
       // A server may forget what the tests have stored; a worker is expected to take up its work again.
