@@ -106,6 +106,35 @@ def test_visit(n): ask("INCR", os.urandom(4).hex())
     assert re.search(r"warning .*never reopened", library.orrery(command, 0, MISTAKE="stuck"))
 
 
+SCRIPT = "test --with redis --faults production --jobs 1 --seed 1 --runs 3 -- python3 check.py"
+
+
+def test_a_command_that_names_no_test_has_its_writes_judged(library):
+    library.write("check.py", 'from client import ask\nask("INCR", "hits")')
+    assert "`INCR` was applied twice" in library.orrery(SCRIPT, 1, MISTAKE="retry")
+
+
+def test_counting_an_error_is_no_repeated_write(library):
+    library.write("check.py", 'from client import ask\ntry: ask("INCR", "hits")\n'
+                              'except RuntimeError: ask("INCR", "errors")')
+    assert "1 of 1 write" in library.orrery(SCRIPT, 0)
+
+
+def test_an_error_is_expected_if_the_runner_prints_only_totals(library):
+    library.write("check.py", 'from client import ask\ntry: ask("GET", "k"); print("1 example, 0 failures")\n'
+                              'except RuntimeError: print("1 example, 1 failure"); exit(1)')
+    assert "which they account for" in library.orrery(SCRIPT, 0)
+
+
+def test_no_secret_reaches_the_scenario_by_a_name_or_the_setup(library):
+    secret = "madeUp77Qx"
+    library.write("test_shop.py", SUITE + 'setattr(Shop, "test_" + os.environ["API_TOKEN"], visit)')
+    run(library, 0, "--runs 1", API_TOKEN=secret)
+    assert "--setup has the value of API_TOKEN" in run(library, 65, f"--setup 'login -p{secret}'", API_TOKEN=secret)
+    scenarios = [path.read_text() for path in library.folder.glob(".orrery/test/*.json5")]
+    assert any("courses" in text for text in scenarios) and secret not in "".join(scenarios)
+
+
 def test_a_write_without_effect_is_a_warning(library):
     assert re.search(r"warning .*`INCR` took no effect", run(library, 0, MISTAKE="drop"))
 

@@ -266,6 +266,19 @@ Shop = type("Shop", (unittest.TestCase,), {f"test_{n}": test for n in range(3)})
     assert "3 with only expected errors" in run(shop, f"{FAULTS} --seed 1 --runs 8", 0)
 
 
+def test_a_stuck_service_is_found_although_the_runner_announces_no_test(shop):
+    shop.write("check.py", SUITE + """
+try: count(unittest.TestCase()); error = ""
+except (AssertionError, OSError, ValueError): error = '<error message="no answer"/>'
+with open(f"TEST-{os.urandom(4).hex()}.xml", "w") as report:
+    report.write(f'<testsuite name="s" tests="1"><testcase classname="S" name="get">{error}</testcase></testsuite>')
+raise SystemExit(bool(error))
+""")
+    command = f"test --with compose.yaml {FAULTS} --seed 1 --runs 2 -- python3 -S check.py"
+    assert "after the heal" in shop.orrery(command, 1, TESTS="0", MISTAKE="stuck")
+    shop.orrery(command, 0, TESTS="0")
+
+
 @pytest.mark.slow
 def test_the_report_of_the_first_pass_does_not_count_for_the_second(shop):
     shop.write("check.py", ASK + """

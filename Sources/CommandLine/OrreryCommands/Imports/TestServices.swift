@@ -1,4 +1,5 @@
 import Exploration
+import OrreryImages
 import OrreryImport
 import OrreryServers
 import ProtocolKit
@@ -16,6 +17,11 @@ struct TestServices {
     let choice: ServiceChoice = ServiceChoice(
       host: context.arguments[.host], setup: context.arguments[.setup],
       isTried: context.arguments[.faults] != nil)
+    if let secret = CommandSecrets.current.held(in: [choice.setup].compactMap(\.self)).first {
+      throw ImportCaller(verb: "test", in: context).failure(
+        "--setup has the value of \(secret.name), which no scenario may hold",
+        "write $\(secret.name) in single quotes")
+    }
     all = try ServicesImport(
       text, around: command, choosing: choice, for: ImportCaller(verb: "test", in: context)
     ) { (path) throws(CommandFailure) in

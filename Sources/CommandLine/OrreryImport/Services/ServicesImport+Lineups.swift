@@ -12,7 +12,7 @@ package struct ServiceChoice {
   /// The service in which the tests run, as `--in` names it.
   let host: String?
   /// The shell command of `--setup`.
-  let setup: String?
+  package let setup: String?
   /// Whether runs without faults will show which services the tests need, so that the others need not start.
   let isTried: Bool
 

@@ -1,4 +1,5 @@
 package import Exploration
+import OrreryRunners
 import ProtocolKit
 import Supervisor
 

@@ -18,6 +18,9 @@ struct OrdinaryJudge {
   private var failed: [TestName] = []
   /// The episodes whose tests have failed, and so may have left their data behind, in their order.
   private var interrupted: [Int] = []
+  private var hasExcusedCommand: Bool = false
+  /// The first fault that has hit each test, by the names that the runner announces.
+  private var faults: SortedMap<String, String> = SortedMap()
   /// Why the tests of the run cannot be said to pass, if none is a finding.
   private(set) var doubt: String?
   /// How many tests the runner itself has skipped in the last pass.
@@ -30,6 +33,7 @@ struct OrdinaryJudge {
     skipped = outcome.count?.skipped ?? 0
     suite.closePass()
     guard !suite.isOver else { return judge(afterHeal: &outcome) }
+    for episode in suite.episodes { faults[episode.name] = faults[episode.name] ?? episode.fault }
     let all: [FailedTest] = outcome.failures.map(\.test).filter { !isLeftOut($0) }
     interrupted = all.map { suite.places(of: name(of: $0)).first ?? 0 }.sorted()
     let stuck: FailedTest? = lastWitness(among: all)
@@ -118,9 +122,9 @@ struct OrdinaryJudge {
   }
 
   private mutating func judgeWrites(in outcome: inout SuiteOutcome) {
-    let hit: [String] = suite.episodes.filter { $0.fault != nil }.map(\.name)
     for result in outcome.tests where result.status == .passed {
-      guard case let name = (result.logName ?? result.id).name, hit.contains(name) else { continue }
+      guard case let name = (result.logName ?? result.id).name, !name.isEmpty, faults[name] != nil
+      else { continue }
       let own: TestTraffic = TestTraffic(of: name, in: suite)
       guard let words = own.repeatedWrite else {
         warnings[name] =
@@ -140,7 +144,8 @@ struct OrdinaryJudge {
       doubt = "more tests were skipped after the heal than without faults: \(skipped), not \(usual)"
     }
     let isStuck: Bool = suite.recovery.lapses.contains {
-      !$0.isOver && !suite.isOfTests($0.link) && !$0.witnesses.isEmpty
+      // A runner that announces no tests gives no witnesses.
+      !$0.isOver && !suite.isOfTests($0.link) && (!$0.witnesses.isEmpty || suite.options.count == 0)
     }
     outcome.reconsider { test in
       guard !isLeftOut(test), !failed.contains(test.logName),
@@ -151,19 +156,20 @@ struct OrdinaryJudge {
     }
   }
 
-  /// Whether faults account for the failure of a command that names no test.
-  var excusesCommand: Bool {
+  /// Returns whether faults account for the failure of a command that names no failed test.
+  mutating func excuseCommand() -> Bool {
     guard !suite.isOver, !suite.options.isStrict, suite.episodes.last?.followsFault == true else {
       return false
     }
-    return !TestTraffic(of: nil, in: suite).isMisled(FailedTest(""))
+    hasExcusedCommand = !TestTraffic(of: nil, in: suite).isMisled(FailedTest(""))
+    return hasExcusedCommand
   }
 
   /// Adds to a test's result the fault that it has met, its expected error and its warning.
   func annotate(_ result: inout TestResult) {
     let name: String = (result.logName ?? result.id).selectable.name
-    result.fault =
-      name.isEmpty ? nil : suite.episodes.first { $0.name == name && $0.fault != nil }?.fault
+    if name.isEmpty, hasExcusedCommand, result.status.isFailure { result.status = .skipped }
+    result.fault = name.isEmpty ? nil : faults[name]
     result.warning = name.isEmpty ? nil : warnings[(result.logName ?? result.id).name]
     result.expectedError = excused.first { $0.test.isSubject(of: result) }?.words
     guard result.status == .skipped else { return }

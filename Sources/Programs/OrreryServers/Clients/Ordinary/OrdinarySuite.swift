@@ -29,6 +29,10 @@ final class OrdinarySuite {
       cluster.context.testUses?.skipped = judge.skipped
       return false
     }
+    if episodes.options.count == 0, let words = TestTraffic(of: nil, in: episodes).repeatedWrite {
+      cluster.verdicts.fail(
+        .testPasses, "had a write applied twice", at: node, detail: "ended, and \(words)")
+    }
     cluster.context.testUses.map(episodes.report)
     episodes.beginSecondPass()
     guard episodes.options.repeats, isWorthRepeating, cluster.verdicts.failure == nil else {

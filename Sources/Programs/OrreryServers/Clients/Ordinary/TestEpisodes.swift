@@ -181,7 +181,8 @@ final class TestEpisodes {
       return (hasPhases, traffic.place) = (true, Exchange.Place(episode: last, phase: .setup))
     case .body: return traffic.place = Exchange.Place(episode: last, phase: .body)
     case .teardown: endTest()
-    case .test(let name): rest = beginEpisode(named: name)
+    case .test(let name):
+      rest = beginEpisode(named: cluster.verdicts.secrets.withoutWords.masking(name))
     }
     guard options.activity != nil, node.hasProgram,
       rest > .zero || !isCalm && !cluster.heal.isInEffect

@@ -15,10 +15,7 @@ extension TestTraffic {
       where write.request?.meaning.effect == .accumulates {
         let applied: [Exchange] = exchanges.filter { $0.shape == write.shape && $0.isApplied }
         guard let usual = calmCount(of: write.shape), usual > 0, applied.count > usual,
-          applied.contains(where: {
-            $0.sent.time > hit.sent.time
-              && (!isOfWorker(write) || $0.request?.text == write.request?.text)
-          })
+          applied.contains(where: { $0.sent.time > hit.sent.time && isRepetition($0, of: write) })
         else { continue }
         let count: String = applied.count == 2 ? "twice" : "\(applied.count) times"
         return
@@ -26,6 +23,17 @@ extension TestTraffic {
       }
     }
     return nil
+  }
+
+  /// Whether a later write of the same shape is a retry, which may have new values but has the same verb and key.
+  ///
+  /// A worker's must be the same throughout, since it may also be doing the work of an earlier test.
+  private func isRepetition(_ later: Exchange, of write: Exchange) -> Bool {
+    let isOfWorker: Bool = !isOwn(write) && !isCalled(write.link.caller)
+    let start = { (exchange: Exchange) in
+      exchange.request?.text.split(separator: " ").prefix(isOfWorker ? .max : 2)
+    }
+    return start(later) == start(write)
   }
 
   /// Whether a pipeline or a transaction first deletes, so that it may add the same again to no effect.

@@ -34,9 +34,10 @@ struct TestTraffic {
       suite.episodes[span.lowerBound]
       .firstExchange..<(suite.episodes.dropFirst(span.upperBound + 1).first?.firstExchange
       ?? all.count)
-    exchanges =
-      all[..<sent.lowerBound].filter { $0.isTrouble && span.contains($0.end?.place.episode ?? -1) }
-      + all[sent]
+    let earlier: [Int] = suite.traffic.troubles.filter {
+      $0 < sent.lowerBound && span.contains(all[$0].end?.place.episode ?? -1)
+    }
+    exchanges = earlier.sorted().map { all[$0] } + all[sent]
     outcome = Exchange.Place(episode: span.upperBound, phase: .body)
     let course: RequestSurvey.Course? =
       own.count == 1 || suite.options.count == 0
@@ -52,10 +53,7 @@ struct TestTraffic {
 
   func isOwn(_ exchange: Exchange) -> Bool { suite.isOfTests(exchange.link) }
 
-  /// Whether nobody calls its sender, which may then be doing the work of an earlier test.
-  func isOfWorker(_ exchange: Exchange) -> Bool {
-    !isOwn(exchange) && !suite.monitor.graph.isCalled(exchange.link.caller)
-  }
+  func isCalled(_ node: NodeID) -> Bool { suite.monitor.graph.isCalled(node) }
 
   /// The places of the exchanges that have gone wrong before the test had its outcome, and not before its fault.
   var troubles: [Int] {

@@ -44,6 +44,8 @@ final class Traffic {
   private static let shortestTimeout: Nanoseconds = .milliseconds(10)
 
   private(set) var exchanges: [Exchange] = []
+  /// The places of those that have gone wrong, in the order of their ends.
+  private(set) var troubles: [Int] = []
   var place: Exchange.Place = Exchange.Place(episode: 0, phase: .body)
   /// Whether a fault keeps a server from working, so that a connection which it closes in good order is lost too.
   var isInOutage: Bool = false
@@ -206,6 +208,8 @@ final class Traffic {
   }
 
   private func end(_ index: Int, as how: Exchange.End) {
-    if exchanges[index].end == nil { exchanges[index].end = (how, now, place) }
+    guard exchanges[index].end == nil else { return }
+    exchanges[index].end = (how, now, place)
+    if exchanges[index].isTrouble { troubles.append(index) }
   }
 }

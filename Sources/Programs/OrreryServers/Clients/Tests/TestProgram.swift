@@ -48,17 +48,19 @@ final class TestProgram: TestClient {
     suite?.judge.judge(&outcome, hasHung: false)
     group.record(outcome, isRepeated: suite?.episodes.isOver == true)
     // A failure that is no finding still gives the runner its exit code.
-    var isExplained: Bool = !failures.allSatisfy(outcome.failures.map(\.test.logName).contains)
-    if !exit.isSuccess, outcome.count == nil, suite?.judge.excusesCommand == true {
-      isExplained = true
+    let isExplained: Bool = !failures.allSatisfy(outcome.failures.map(\.test.logName).contains)
+    let isExcused: Bool =
+      !exit.isSuccess && failures.isEmpty && suite?.judge.excuseCommand() == true
+    if isExcused {
       let error: String = deadline.output.lastError.map { " with the error \($0)" } ?? ""
       node.waive("failed under faults\(error), which they account for")
     }
     let hasSanitizerReport: Bool = !node.sanitizers.symptoms.isEmpty
     if !hasSanitizerReport, let doubt = doubt(about: outcome, at: exit) {
       verdicts.leaveUndecided(.testPasses, because: doubt)
-    } else if hasSanitizerReport || !exit.isSuccess && !isExplained
-      || outcome.tests.contains(where: \.status.isFailure)
+    } else if hasSanitizerReport
+      || !isExcused
+        && (!exit.isSuccess && !isExplained || outcome.tests.contains(where: \.status.isFailure))
     {
       fail(at: exit, with: outcome)
     }
