@@ -135,6 +135,16 @@ def test_no_secret_reaches_the_scenario_by_a_name_or_the_setup(library):
     assert any("courses" in text for text in scenarios) and secret not in "".join(scenarios)
 
 
+def test_a_test_that_goes_on_after_an_error_has_made_no_retry(library):
+    library.write("check.py", """from client import ask
+errors = 0
+for n in range(2):
+    try: ask("GET", "cached") or ask("SET", "cached", "1")
+    except RuntimeError: errors += 1
+raise SystemExit(errors)""")
+    assert "which they account for" in library.orrery(SCRIPT, 0)
+
+
 def test_a_write_without_effect_is_a_warning(library):
     assert re.search(r"warning .*`INCR` took no effect", run(library, 0, MISTAKE="drop"))
 
@@ -173,6 +183,15 @@ def test_the_tests_get_the_settings_of_their_service_and_only_the_servers_that_t
     library.write("test_shop.py", SUITE + check)
     output = run(library, 0, f"--runs 2 {option}", "compose.yaml")
     assert "of the service web" in output and "do not need them: web" in output and "not started: mailer" in output
+
+
+@pytest.mark.parametrize("path", ["checks/own.py", "/checks/own.py", "own.py"])
+def test_a_path_may_be_that_of_the_project_or_of_the_image(library, path):
+    library.write("compose.yaml", COMPOSE)
+    library.write("Dockerfile", 'FROM python:3\nCOPY checks /checks\nWORKDIR /checks')
+    library.write("checks/own.py", 'import os\nassert os.environ["LIMIT"] == "7"')
+    library.orrery(f"test --with compose.yaml:cache --in web --runs 1 --control off -- python3 {path}",
+                   PATH=f"{library.folder}/tools:/bin")
 
 
 def test_an_unknown_service_is_refused(library):

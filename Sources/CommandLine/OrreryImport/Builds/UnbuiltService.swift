@@ -229,7 +229,7 @@ struct UnbuiltService {
   }
 
   /// Replaces in a word or a line of a shell each absolute path of the image that leads to a file of the project.
-  private func translating(_ text: String) -> String {
+  func translating(_ text: String) -> String {
     text.replacing(#/(^|:///|[\s=:'"])(/[\w.+-]+(?:/[\w.+-]+)*)/#) { match in
       let path: String = String(match.2)
       return match.1 + (copies.source(of: path) ?? (path == workdir ? folder : path))

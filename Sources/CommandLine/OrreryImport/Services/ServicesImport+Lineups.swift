@@ -32,9 +32,7 @@ package struct Lineup: Equatable {
 /// The Compose service in which a team runs its tests, whose variables and host names they rely on.
 struct TestHost {
   let name: String
-  let keys: [(key: String, value: JSON5Value)]
-  /// The folder of this machine that stands for its working folder.
-  let folder: String
+  let unbuilt: UnbuiltService
   /// Whether only its build context or its mounts suggest that the tests run in it.
   let isGuessed: Bool
 }
@@ -44,11 +42,21 @@ extension ServicesImport {
 
   package var hostName: String? { host?.name }
 
-  /// The words that start a command in the folder of the service that `--in` names.
-  package var wordsOfFolder: [String] {
-    guard let host, choice.host != nil, host.folder != FileManager.default.currentDirectoryPath
-    else { return [] }
-    return ["env", "-C", host.folder]
+  /// A command as it runs in the service that `--in` names: in its folder, and with this machine's paths for its image's.
+  ///
+  /// It stays in the present folder if an argument names a file that is only there.
+  package func inHost(_ command: [String]) -> [String] {
+    guard let host, choice.host != nil else { return command }
+    let exists = { (word: String) in
+      FileManager.default.fileExists(atPath: word.before("::") ?? word)
+    }
+    let words: [String] = command.map { exists($0) ? $0 : host.unbuilt.translating($0) }
+    let staysHere: Bool =
+      host.unbuilt.folder == FileManager.default.currentDirectoryPath
+      || words.dropFirst().contains {
+        !$0.hasPrefix("/") && exists($0) && !exists("\(host.unbuilt.folder)/\($0)")
+      }
+    return staysHere ? words : ["env", "-C", host.unbuilt.folder] + words
   }
 
   /// The lineups to try, the cheapest first: only the databases, caches and brokers, then with the jobs, then all.
@@ -91,7 +99,7 @@ extension ServicesImport {
 
   private mutating func enter(_ host: TestHost) {
     options = options.setting("variables", to: .list(variableFiles.map(JSON5Value.text)))
-    let own: JSON5Value = .object(of: host.keys)
+    let own: JSON5Value = .object(of: host.unbuilt.keysOfTests)
     let all: JSON5Value = (own[["env"]] ?? .object(of: [])).filled(with: escapedVariablesOfClients)
     clients = own.setting("env", to: all).setting("service", to: .text(host.name))
   }
@@ -112,7 +120,7 @@ extension ServicesImport {
         "export it, and write its name in single quotes")
     }
     let isInterpolated: Bool = options[["variables"]] != nil
-    let words: [String] = (wordsOfFolder + ["sh", "-c", command]).map {
+    let words: [String] = inHost(["sh", "-c", command]).map {
       isInterpolated ? $0.replacing("$", with: "$$") : $0
     }
     let own: [String] = services.filter { $0.kind == nil && !$0.usesKafkaTools }.map(\.role)
@@ -158,8 +166,6 @@ extension ServicesImport {
     service.convert(from: service.image, among: all, isTest: true)
     let unbuilt: UnbuiltService = UnbuiltService(
       service, builtBy: service.builder ?? service, among: all)
-    host = TestHost(
-      name: service.name, keys: unbuilt.keysOfTests, folder: unbuilt.folder, isGuessed: named == nil
-    )
+    host = TestHost(name: service.name, unbuilt: unbuilt, isGuessed: named == nil)
   }
 }

@@ -11,6 +11,8 @@ final class EnumeratingNemesis: FaultPlacer, @unchecked Sendable {
   /// How long a crashed service stays down.
   private static let downtime: Nanoseconds = .seconds(1)
 
+  /// How long a paused server is silent; that outlasts a timeout of 30 s, and shorter ones with their retries.
+  private static let silence: Nanoseconds = .seconds(35)
   /// The most retries of a request that are reset too; a client that never gives up gets through after those.
   private static let mostRetries: Int = 12
 
@@ -87,7 +89,7 @@ final class EnumeratingNemesis: FaultPlacer, @unchecked Sendable {
       case .reset: (.connectionReset, link.server, PerTestNemesis.longest.waiting)
       case .crash: (.crash, link.caller, Self.downtime)
       case .takeover: (.processPause, link.caller, PerTestNemesis.takeover)
-      case .timeout: (.processPause, link.server, PerTestNemesis.longest.outage)
+      case .timeout: (.processPause, link.server, Self.silence)
       }
     let builder: ProductionFaultBuilder = ProductionFaultBuilder(
       targets: targets, dice: Dice(targets.scope.draw.purpose(UInt64(exchange.site))))

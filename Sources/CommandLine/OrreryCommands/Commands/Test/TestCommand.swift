@@ -31,7 +31,7 @@ struct TestCommand {
     let services: TestServices? = try servers()
     let base: JSON5Value = try Self.base(of: services)
     let runner: TestRunner = TestRunner(
-      of: (services?.all.wordsOfFolder ?? []) + context.arguments.words,
+      of: services?.all.inHost(context.arguments.words) ?? context.arguments.words,
       with: TestScenario.environment(of: base), in: context)
     let began: Date = Date()
     let prepared: TestRunner.Prepared = try runner.prepare()

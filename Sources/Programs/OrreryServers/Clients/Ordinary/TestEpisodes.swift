@@ -30,7 +30,7 @@ final class TestEpisodes {
     var end: Instant?
     /// The place of its first exchange in `Traffic.exchanges`.
     var firstExchange: Int
-    /// Whether no earlier fault can still tell: none has cost a server its memory, and no connection is missing.
+    /// Whether no earlier fault can still tell: none has stopped a server, and no connection is missing.
     var beginsWell: Bool = true
     /// Whether the test program has started a thread, or has awaited two replies at once.
     var isConcurrent: Bool = false
@@ -266,12 +266,8 @@ final class TestEpisodes {
       }
       guard !entry.fault.kind.layer.picksConnections else { continue }
       (isInOutage, traffic.isInOutage) = (true, true)
-      // A server may forget what the tests have stored; a worker is expected to take up its work again.
-      if entry.fault.kind.has(.endsProcesses),
-        entry.fault.victims.contains(where: monitor.graph.isCalled)
-      {
-        hasHiddenTraces = true
-      }
+      // What the tests have stored may be forgotten or expire; a worker is expected to take up its work again.
+      if entry.fault.victims.contains(where: monitor.graph.isCalled) { hasHiddenTraces = true }
       noteHit(by: place)
     }
     active = state.active

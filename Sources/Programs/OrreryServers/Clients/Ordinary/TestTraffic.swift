@@ -8,6 +8,7 @@ struct TestTraffic {
   private static let shortestDelay: Nanoseconds = .milliseconds(20)
   /// How much longer than its usual length a test must go on after a delay, for the delay not to explain its failure.
   private static let slack: Nanoseconds = .milliseconds(200)
+  private static let firstTimeoutOfTCP: Nanoseconds = .seconds(1)
 
   let episodes: ArraySlice<TestEpisodes.Episode>
   /// Those of any node that were sent or have ended during the test, in the order in which they were sent.
@@ -64,14 +65,16 @@ struct TestTraffic {
     }
   }
 
-  /// The work of an exchange's caller that has succeeded after its end, and before the test had its outcome.
-  func successes(after place: Int) -> [Exchange] {
+  /// The work of an exchange's caller that has got a reply after its end, and before the test had its outcome.
+  private func work(after place: Int) -> [Exchange] {
     exchanges[(place + 1)...].filter {
-      $0.isWork && $0.isAnswered && $0.link.caller == exchanges[place].link.caller
-        && $0.sent.place <= outcome
-        && $0.sent.time >= exchanges[place].end?.time ?? .start
+      $0.isWork && [.answered, .refused].contains($0.end?.how)
+        && $0.link.caller == exchanges[place].link.caller
+        && $0.sent.place <= outcome && $0.sent.time >= exchanges[place].end?.time ?? .start
     }
   }
+
+  func successes(after place: Int) -> [Exchange] { work(after: place).filter(\.isAnswered) }
 
   func attempts(of shape: UInt32) -> Int { exchanges.count { $0.isWork && $0.shape == shape } }
 
@@ -79,11 +82,17 @@ struct TestTraffic {
 
   /// Whether an exchange that went wrong was repeated with success.
   ///
-  /// The clean-up after an error may send the same request again. It shows as the end of the course without faults.
+  /// A retry comes at once, or within the next transaction; a test that goes on after an error may send the same later.
+  /// So may the clean-up, which shows as the end of the course without faults.
   func isMended(_ place: Int) -> Bool {
     let own: Exchange = exchanges[place]
-    let later: [Exchange] = successes(after: place).filter { $0.link.server == own.link.server }
     guard !isConcurrent, own.isWork, let request = own.request else { return false }
+    // A new connection may begin with queries of the client library's own.
+    let next: [Exchange] = work(after: place).filter {
+      $0.link.server == own.link.server && calmShapes?.contains($0.shape) != false
+    }
+    let isOfTransaction: Bool = own.isInTransaction || request.meaning.effect == .commits
+    let later: [Exchange] = next.prefix(isOfTransaction ? .max : 1).filter(\.isAnswered)
     let shapes = { (some: ArraySlice<Exchange>) in
       some.filter { $0.isWork && !$0.isTrouble }.map(\.shape)
     }
@@ -134,7 +143,10 @@ struct TestTraffic {
     }
     let recovery: Instant =
       (episodes.map(\.endOfOutage) + comebacks).compactMap(\.self).max() ?? hit
-    return recovery - hit >= Self.shortestDelay && end - recovery <= calmLength + Self.slack
+    // Whoever has waited through an outage, TCP included, may have backed off for as long again.
+    let backoff: Nanoseconds = hasOutage ? recovery - hit + Self.firstTimeoutOfTCP : .zero
+    return recovery - hit >= Self.shortestDelay
+      && end - recovery <= calmLength + Self.slack + backoff
   }
 
   var hasOutage: Bool { episodes.contains { $0.isDisturbedAtEnd || $0.endOfOutage != nil } }
