@@ -1,4 +1,5 @@
 """`orrery test --faults production` tries each request of a library's tests, and judges them by their traffic."""
+import glob
 import re
 import sys
 
@@ -158,6 +159,8 @@ def test_without_a_passing_test_nothing_is_judged(library):
     library.write("test_shop.py", SUITE.replace("key), 7", "key), 8"))
     output = run(library, 2)
     assert "no test passes without faults" in output and "7 != 8" in output and "plan:" not in output
+    library.write("test_shop.py", SUITE.replace("key), 7", "key), 8") + "Shop.test_unit = lambda self: None")
+    assert "no test that uses a server passes without faults" in run(library, 2)
 
 
 def test_the_setup_runs_once_before_the_tests(library):
@@ -197,3 +200,13 @@ def test_a_path_may_be_that_of_the_project_or_of_the_image(library, path):
 def test_an_unknown_service_is_refused(library):
     library.write("compose.yaml", COMPOSE)
     assert 'no service "api"' in run(library, 65, "--in api", "compose.yaml")
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(not glob.glob("/usr/lib/postgresql/*/bin/initdb"), reason="PostgreSQL is not installed")
+def test_a_script_that_a_dockerfile_copies_to_the_init_folder_runs(lab):
+    lab.write("compose.yaml", "services: {db: {build: ., ports: ['5432:5432']}}")
+    lab.write("Dockerfile", "FROM postgres\nADD create.sql /docker-entrypoint-initdb.d")
+    lab.write("create.sql", "CREATE DATABASE shop;")
+    lab.orrery("test --with compose.yaml --runs 1 --control off -- psql -d shop -c SELECT",
+               PATH=f"{lab.folder}/tools:/usr/bin")

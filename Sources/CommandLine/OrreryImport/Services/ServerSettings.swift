@@ -3,6 +3,7 @@ import OrreryImages
 import OrreryPlatform
 import OrreryServers
 import OrreryUserFiles
+import OrreryLinux
 import Text
 
 /// The user, password, database and port of a server such as PostgreSQL, derived from variables such as `POSTGRES_USER`
@@ -80,6 +81,11 @@ struct ServerSettings {
     let copies: [Dockerfile.Copy] = ((try? service.dockerfile())?.copies ?? []).filter { copy in
       honouredPaths.contains(where: copy.target.isPath)
         || arguments.contains { $0.has(copy.target) }
+    }.map { source, target in
+      // The image has these folders, so a file that is copied to one goes into it.
+      let goesInside: Bool =
+        honouredPaths.contains(target) && target.hasSuffix(".d") && MachinePath.isFile(source)
+      return (source, goesInside ? "\(target)/\(source.fileName)" : target)
     }
     copiedFiles = copies.map { ($0.target, .text(service.project.relative($0.source))) }
     let sources: [(String, String)] =

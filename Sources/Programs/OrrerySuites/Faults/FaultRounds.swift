@@ -57,7 +57,7 @@ package struct FaultRounds: Sendable {
   package var count: Int { rounds.count }
 
   private func isOfService(_ aim: Aim) -> Bool {
-    survey.requests[aim.request].faults.contains(.crash)
+    survey.requests[aim.request].faults.contains { $0 == .crash || $0 == .takeover }
   }
 
   private var cycle: UInt64 { sequence(first: 1) { $0 * 2 }.first { $0 >= 2 * count } ?? 1 }

@@ -68,6 +68,8 @@ struct CalmSuite {
   var hasEnded: Bool {
     outcome.verdict != .unknown && !outcome.findings.contains { $0.subject?.isHang == true }
   }
+  /// Whether the tests that use the servers all fail, which leaves nothing for a fault to hit.
+  var lacksPassingUse: Bool { !log.survey.courses.isEmpty && survey.courses.isEmpty }
   var hasTraffic: Bool { !log.calledRoles.isEmpty }
   var rounds: FaultRounds { FaultRounds(for: survey) }
 

@@ -60,7 +60,7 @@ struct FaultGate {
     guard let best else { preconditionFailure("every lineup is tried without a limit in the end") }
     (self.services, self.context) = (services, context)
     (scenario, calm, lineup) = best
-    guard calm.passes > 0 else { throw failure }
+    guard calm.passes > 0, !calm.lacksPassingUse else { throw failure }
     if case let smaller = services.all.trimming(lineup, to: calm.calledRoles), smaller != lineup {
       let tried: Trial = try run(smaller, nil)
       if tried.calm.passes == calm.passes { (scenario, calm, lineup) = tried }
@@ -69,7 +69,7 @@ struct FaultGate {
 
   private var failure: CommandFailure {
     let text: String = ImportCaller(verb: "test", in: context).message(
-      "inconclusive, since no test passes without faults",
+      "inconclusive, since no test \(calm.passes > 0 ? "that uses a server " : "")passes without faults",
       [calm.firstError ?? "no test has run"] + services.all.reasonsOfUnstarted
         + [
           "to see the output, put --replay \(TestCommand.calmSeed) in place of --faults and the campaign's options"
@@ -96,6 +96,8 @@ struct FaultGate {
   /// Says what will run, and what that costs.
   func announce(jobs: Int) {
     guard !context.options.isQuiet, context.arguments[.replay] == nil else { return }
+    let reason: String =
+      calm.failing.isEmpty ? "the tests do not need them" : "no more tests pass with them"
     let lines: [String?] = [
       lineup.isInHost
         ? services.all.hostName.map {
@@ -103,7 +105,7 @@ struct FaultGate {
         } : nil,
       lineup.leftOut.isEmpty
         ? nil
-        : "note: not started, since the tests do not need them: \(lineup.leftOut.joined(separator: ", "))",
+        : "note: not started, since \(reason): \(lineup.leftOut.joined(separator: ", "))",
       context.arguments[.faults] == TestScenario.aimedPreset ? calm.plan(forJobs: jobs) : nil,
     ]
     for case let line? in lines {

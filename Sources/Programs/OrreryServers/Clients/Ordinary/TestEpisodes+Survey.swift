@@ -67,11 +67,13 @@ extension TestEpisodes {
     guard let end = exchange.end, end.time - exchange.sent.time <= Self.longestReply else {
       return [.reset]
     }
-    guard exchange.isWrite, !exchange.isInTransaction else { return [.reset, .timeout] }
+    guard exchange.isWrite else { return [.reset, .timeout] }
     let caller: HostedNode = cluster[exchange.link.caller]
-    guard !caller.isClient else { return [.lostReply, .reset, .timeout] }
     let isWorker: Bool =
-      !monitor.graph.isCalled(caller.id) && cluster.servers.count { $0.role == caller.role } > 1
-    return [.lostReply, .reset, .crash] + (isWorker ? [.takeover] : []) + [.timeout]
+      !caller.isClient && !monitor.graph.isCalled(caller.id)
+      && cluster.servers.count { $0.role == caller.role } > 1
+    let takeover: [RequestSurvey.Fault] = isWorker ? [.takeover] : []
+    guard !exchange.isInTransaction else { return [.reset] + takeover + [.timeout] }
+    return [.lostReply, .reset] + (caller.isClient ? [] : [.crash]) + takeover + [.timeout]
   }
 }
