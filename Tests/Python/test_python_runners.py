@@ -90,3 +90,17 @@ def test_unittest_behind_make_names_its_passes(lab):
 @pytest.mark.parametrize("command", [PYTEST, f"{PYTHON} -m unittest"], ids=["pytest", "unittest"])
 def test_an_empty_suite_is_undecided(lab, command):
     assert run_suite(lab, {"test_a.py": "\n"}, command).code == 2
+
+
+def test_a_thread_that_outlives_a_failed_suite_hides_no_failure_for_long(lab):
+    text = """import threading, time, unittest
+def poll():
+    while time.monotonic() < start + 3000: time.sleep(5)
+    print("still here")
+start = time.monotonic()
+class T(unittest.TestCase):
+    def test_stops(self): threading.Thread(target=poll).start(); assert 1 == 2
+"""
+    lab.write("test_a.py", text)
+    output = lab.orrery(f"test --replay 1 -- {PYTHON} -m unittest", 1)
+    assert "test_stops" in output and "still here" not in output.replace('print("still here")', "")

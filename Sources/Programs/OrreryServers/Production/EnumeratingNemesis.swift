@@ -46,9 +46,7 @@ final class EnumeratingNemesis: FaultPlacer, @unchecked Sendable {
     }
     guard let aim = aims[name],
       cluster.options.machine?.faultedTests?.contains(name) != false,
-      let index = new.first(where: {
-        exchanges[$0].site == rounds.survey.requests[aim.request].site && exchanges[$0].end == nil
-      }),
+      let index = new.first(where: { exchanges[$0].end == nil && isCue(exchanges[$0], of: aim) }),
       let entry = entry(of: aim.fault, for: exchanges[index], from: now + Placement.delay),
       let placement = placement(of: entry, in: plan)
     else { return nil }
@@ -58,6 +56,15 @@ final class EnumeratingNemesis: FaultPlacer, @unchecked Sendable {
     }
     refused = aim.fault == .reset ? (exchanges[index], 0) : nil
     return placement
+  }
+
+  /// A worker is paused as its transaction begins, since the locks of a later write would hold its successor up.
+  private func isCue(_ exchange: Exchange, of aim: FaultRounds.Aim) -> Bool {
+    let request: RequestSurvey.Request = rounds.survey.requests[aim.request]
+    let isInTransaction: Bool = !request.faults.contains(.lostReply)
+    return exchange.site == request.site
+      || aim.fault == .takeover && isInTransaction && exchange.request?.meaning.bound == .begins
+        && suite.isOfReplicatedWorker(exchange.link)
   }
 
   private func placement(of entry: FaultPlan.Entry, in plan: FaultPlan) -> Placement? {

@@ -68,12 +68,8 @@ extension TestEpisodes {
       return [.reset]
     }
     guard exchange.isWrite else { return [.reset, .timeout] }
-    let caller: HostedNode = cluster[exchange.link.caller]
-    let isWorker: Bool =
-      !caller.isClient && !monitor.graph.isCalled(caller.id)
-      && cluster.servers.count { $0.role == caller.role } > 1
-    let takeover: [RequestSurvey.Fault] = isWorker ? [.takeover] : []
+    let takeover: [RequestSurvey.Fault] = isOfReplicatedWorker(exchange.link) ? [.takeover] : []
     guard !exchange.isInTransaction else { return [.reset] + takeover + [.timeout] }
-    return [.lostReply, .reset] + (caller.isClient ? [] : [.crash]) + takeover + [.timeout]
+    return [.lostReply, .reset] + (isOfTests(exchange.link) ? [] : [.crash]) + takeover + [.timeout]
   }
 }

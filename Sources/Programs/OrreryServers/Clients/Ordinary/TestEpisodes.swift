@@ -107,6 +107,12 @@ final class TestEpisodes {
 
   func isOfTests(_ link: CallGraph.Link) -> Bool { cluster[link.caller].isClient }
 
+  /// Whether its caller is a service that nobody calls, and whose work another replica can take over.
+  func isOfReplicatedWorker(_ link: CallGraph.Link) -> Bool {
+    !isOfTests(link) && !monitor.graph.isCalled(link.caller)
+      && cluster.servers.count { $0.role == cluster[link.caller].role } > 1
+  }
+
   func places(of name: String) -> [Int] { placesByName[name] ?? [] }
 
   func course(of name: String) -> RequestSurvey.Course? {

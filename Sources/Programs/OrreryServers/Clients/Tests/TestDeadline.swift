@@ -220,6 +220,8 @@ final class TestDeadline {
   /// Whether the present test has time left, and something that may yet wake it.
   private func mayGoOn(after watch: TestWatch, at now: LocalTime) -> Bool {
     guard let time = options.testTime, now - lastTestEnd < time else { return false }
+    // A failed test may leave a thread behind that keeps its runner from exiting after its totals.
+    if case let known = outcome, known.countsFailure, !known.has(.unfinished) { return false }
     let survey: ProgramSurvey = node.host.survey
     return survey.hasTimeout || survey.hasAlarm
       || watch.signOfLife(until: survey) != nil
