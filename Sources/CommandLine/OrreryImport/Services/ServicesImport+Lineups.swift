@@ -42,7 +42,7 @@ extension ServicesImport {
 
   package var hostName: String? { host?.name }
 
-  /// A command as it runs in the service that `--in` names: in its folder, and with this machine's paths for its image's.
+  /// A command as it runs in the service that `--in` names: in its folder, with local paths for those of its image.
   ///
   /// It stays in the present folder if an argument names a file that is only there.
   package func inHost(_ command: [String]) -> [String] {
