@@ -143,7 +143,7 @@ struct TestTraffic {
     }
     let recovery: Instant =
       (episodes.map(\.endOfOutage) + comebacks).compactMap(\.self).max() ?? hit
-    // Whoever has waited through an outage, TCP included, may have backed off for as long again.
+    // After an outage, a client or its TCP may back off for as long again.
     let backoff: Nanoseconds = hasOutage ? recovery - hit + Self.firstTimeoutOfTCP : .zero
     return recovery - hit >= Self.shortestDelay
       && end - recovery <= calmLength + Self.slack + backoff
