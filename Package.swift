@@ -283,7 +283,7 @@ let libraries: [(name: String, dependencies: [Target.Dependency])] = [
     "OrreryServerStories",
     [
       "Reporting", "Terminal", "OrreryCapture", "Exploration", "Checking", "Histories",
-      "Simulation", "ProtocolKit", "Determinism",
+      "Simulation", "ProtocolKit", "Determinism", "Supervisor",
     ]
   ),
   (

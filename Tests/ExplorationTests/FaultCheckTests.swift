@@ -18,27 +18,23 @@ import Testing
   @Test(arguments: struck)
   func `the needed fault is found whatever is suspected`(needed: Int) {
     for suspect in Self.struck {
-      let check = check(needing: [needed], suspects: [suspect])
+      let check = check(needing: [needed], suspects: [suspect], budget: suspect == needed ? 3 : 8)
       #expect(check.deciding == needed && check.isNeeded && check.isEnoughAlone == true)
-      #expect(check.runs <= (suspect == needed ? 3 : 8))
-      #expect(Self.struck.filter { !check.clears($0) } == [needed])
     }
   }
 
-  @Test func `of two needed faults the later decides, and earlier ones are not cleared`() {
+  @Test func `of two needed faults the later decides, and is not enough alone`() {
     let check = check(needing: [4, 10], suspects: [])
     #expect(check.deciding == 10 && check.isEnoughAlone == false)
-    #expect(!check.clears(4) && check.clears(11))
   }
 
   @Test func `a failure without faults blames none`() {
     let check = check(needing: [], suspects: [1])
-    #expect(check.needsNoFault && check.deciding == nil && check.clears(1))
+    #expect(check.needsNoFault && check.deciding == nil)
   }
 
   @Test func `a search that is cut short claims nothing`() {
     let check = check(needing: [4], suspects: [20], budget: 2)
-    #expect(check.deciding == nil && !check.isNeeded && !check.needsNoFault && check.runs == 2)
-    #expect(check.admits(4) && !check.admits(20))
+    #expect(check.deciding == nil && !check.isNeeded && !check.needsNoFault)
   }
 }

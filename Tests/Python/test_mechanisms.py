@@ -1,10 +1,8 @@
-"""The mechanism in a story of real servers: what files and traffic show between the fault and the failure."""
+"""The mechanism in a story: what the traffic shows between the fault and a failed test or a hang."""
 import json
-import re
 from pathlib import Path
 
 import pytest
-from test_stories import suspicion_ms, unchecked_story
 
 PYTHON = ["/usr/bin/python3", "-S"]
 STORE = """\
@@ -110,7 +108,7 @@ serve(perform)
 """
 
 
-def mechanism(lab, programs, client, script, replicas=1, **clients):
+def mechanism(lab, programs, client, script):
     lab.write("driver.py", (Path(__file__).parents[2] / "python/orrery_sim/driver.py").read_text())
     for name, source in {**programs, "client": client}.items():
         lab.write(f"{name}.py", source)
@@ -118,9 +116,8 @@ def mechanism(lab, programs, client, script, replicas=1, **clients):
              for place, name in enumerate(programs)}
     lab.write("s.json5", json.dumps({
         "orrery": 1, "name": "s", "faults": {"script": script}, "phases": {"chaos": "6s", "quiet": "2s"},
-        "check": {"duplicates": "fail"} if clients.get("workload") == "jobs" else {},
-        "system": {"protocol": "programs", "roles": dict.fromkeys(programs, replicas), "options": {"programs": roles}},
-        "clients": {"command": [*PYTHON, "client.py"], "count": 1, **clients}}))
+        "system": {"protocol": "programs", "roles": dict.fromkeys(programs, 1), "options": {"programs": roles}},
+        "clients": {"command": [*PYTHON, "client.py"], "count": 1}}))
     text = lab.orrery("fuzz s.json5 --allow-scenario --seeds 1..20 --max-failures 1 --jobs 1", 1)
     assert "MECHANISM" in text, text
     return text.split("MECHANISM")[1].split("WHY THIS IS WRONG")[0]
@@ -130,34 +127,9 @@ def fault(kind, node, at="2s", length="1s", **more):
     return {"at": at, "for": length, "do": kind, "node": node, **more}
 
 
-def test_a_removal_that_overtakes_a_write(lab):
-    server = """import os, time
-if os.path.exists("table"):
-    assert os.path.exists("journal") or open("table").read() == "new", "the table is corrupt"
-    time.sleep(99)
-open("table", "w").write("old"), open("journal", "w").write("new"), os.sync(), time.sleep(2)
-open("table", "r+").write("new"), os.remove("journal"), os.fsync(os.open(".", 0)), time.sleep(99)
-"""
-    text = mechanism(lab, {"db": server}, "import time\ntime.sleep(6)", [fault("power-loss", "db", "3s")])
-    assert "The write to table was not synced before the removal of journal, which survived" in text, text
-    assert re.search(r"writes 3 bytes to table at offset 0 \[LOST\] .* removes journal .* LOSES POWER \(F1\)", text)
-
-
-def test_a_short_write_that_only_a_later_restart_reveals(lab):
-    server = """import contextlib, time
-log = open("log", "ab", 0)
-assert log.tell() % 3000 == 0, "the file is corrupt"
-while not time.sleep(0.4):
-    with contextlib.suppress(OSError):
-        log.write(b"x" * 3000)
-"""
-    text = mechanism(lab, {"db": server}, "import time\ntime.sleep(6)",
-                     [fault("full-disk", "db", "1s", "2s"), fault("crash", "db", "4s")])
-    assert re.search(r"tries to write 3000 bytes to log .* only the first \d+ are written .* writes", text), text
-
-
 def test_a_subscription_that_is_not_renewed(lab):
-    client = CLIENT + 'ask("SUBSCRIBE", "news"), time.sleep(4), insist("GET", "mode"), os.read(os.pipe()[0], 1)'
+    client = CLIENT + """first = peer
+ask("SUBSCRIBE", "news"), time.sleep(4), insist("GET", "mode"), peer is first or os.read(os.pipe()[0], 1)"""
     text = mechanism(lab, {"store": STORE}, client, [fault("connection-reset", "store")])
     assert "n2 never renews its subscription" in text and "`SUBSCRIBE news` for the last time" in text, text
 
@@ -166,45 +138,6 @@ def test_a_lock_whose_ticket_was_never_read(lab):
     text = mechanism(lab, {"store": JUTE + ZOOKEEPER}, JUTE + CONTENDER,
                      [fault("lost-reply", "store", request="CREATE")])
     assert "`ticket-0`, which comes from a request of its own whose reply it never read" in text, text
-
-
-@pytest.mark.parametrize("send, expected", [
-    ("ask", r"job \d+ never reaches these stages.* `HSET results job-\d+`"),
-    ("insist", r"retries a request, although n1 has read it")])
-@pytest.mark.slow
-def test_a_job_beside_one_that_ran_once(lab, send, expected):
-    client = CLIENT + f'serve(lambda request: {send}("RPUSH", "jobs", "job-%d" % request["job"]) and None)'
-    trouble = fault("lost-reply", "store", request="RPUSH") if send == "insist" else fault("crash", "worker")
-    text = mechanism(lab, {"store": STORE, "worker": CLIENT + WORKER}, client, [trouble], workload="jobs", rate=4)
-    assert re.search(expected, text, re.IGNORECASE), text
-
-
-def test_a_reply_that_the_next_request_takes_for_its_own(lab):
-    client = CLIENT + """
-def perform(request):
-    with errors_as(CRASH, OSError):
-        if request["type"] == "read":
-            return {"value": [int(word) for word in ask("LRANGE", "set").replace("OK", "-1").split()]}
-        ask("RPUSH", "set", str(request["element"]))
-serve(perform)
-"""
-    text = mechanism(lab, {"store": STORE}, client, [fault("pause", "store", length="500ms")], workload="set", rate=10)
-    assert "gives up on a request, but keeps its connection" in text and "the reply to the first" in text, text
-
-
-@pytest.mark.slow
-def test_how_far_a_write_had_got_among_the_replicas(lab):
-    # n1 waits for n2, which alone syncs, and tells n3 nothing.
-    store = STORE.replace("        items.append(value)", """\
-        items.append(value)
-        if os.environ["ORRERY_NODE"] == "n2":
-            os.sync()
-        else:
-            with socket.create_connection(("n2", 7000)) as peer:
-                peer.sendall(b"*2\\r\\n$5\\r\\nRPUSH\\r\\n$3\\r\\nset\\r\\n"), peer.recv(9)""")
-    client = SET.replace('"store"', '"n1"')
-    text = mechanism(lab, {"store": "import os\n" + store}, client, [fault("crash", "n1")], 3, workload="set", rate=4)
-    assert "n1 may have it, but cannot have synced it; n2 may have synced it; n3 cannot have received it" in text, text
 
 
 @pytest.mark.parametrize("verb, expected", [
@@ -235,35 +168,3 @@ def get(name):
     return open(name, "rb").read() if os.path.exists(name) else b""
 """
     return head + STORE.replace("def answer", recovery + "\ndef answer").replace("items.append(value)", commit)
-
-
-def test_a_recovery_that_rolls_back_an_acknowledged_write(lab):
-    store = durable(
-        'put("table", get("journal") or get("table") or b" " * 400), os.sync()\nitems = get("table")[8:].split()',
-        'put("journal", get("table")), items.append(value), '
-        'put("table", bytes([65 + len(items)]) * 8 + b" ".join(items)), os.truncate("journal", 0)')
-    text = mechanism(lab, {"store": store}, SET, [fault("power-loss", "store")], workload="set", rate=4)
-    assert re.search(r"n1 rolls back what it wrote for the value \d+. The truncation of journal, which was lost, "
-                     "would have committed that", text), text
-
-
-def test_a_recovery_that_ends_a_log_too_early(lab):
-    store = durable('items = get("log").split()[:2]',
-                    'put("log", value.ljust(200), 200 * len(items)), items.append(value)')
-    crashes = [fault("crash", "store", at, "100ms") for at in ("3s", "5s")]
-    text = mechanism(lab, {"store": store}, SET, crashes, workload="set", rate=4)
-    assert re.search(r"n1 takes log to end at offset 40\d of \d+, before the value .* it serves `RPUSH", text), text
-    assert suspicion_ms(unchecked_story(lab)) == 3000
-
-
-def test_a_rollback_that_is_not_synced(lab):
-    server = """import os, time
-if os.path.exists("table"):
-    assert open("table").read() == "old" * 4, "the table is corrupt"
-    time.sleep(99)
-for name, text in ("table", "old"), ("journal", "old"), ("table", "new"):
-    os.write(os.open(name, os.O_CREAT | os.O_WRONLY), text.encode() * 4), os.sync(), time.sleep(0.5)
-open("table", "r+").write("old" * 4), time.sleep(99)
-"""
-    text = mechanism(lab, {"db": server}, "import time\ntime.sleep(6)", [fault("power-loss", "db", "3s")])
-    assert "F1 undoes a rollback that n1 has not synced" in text and "old bytes of table in journal" in text, text

@@ -36,17 +36,16 @@ def scenario(lab, script, programs=None, test=SUITE):
 
 
 def unchecked_story(lab):
-    """The story that the ranking alone gives, without reruns."""
+    """The story without reruns, which claims no cause."""
     seed = lab.report(lab.orrery("run s.json5 --allow-scenario --json --no-story", 1, PATH="/usr/bin:/bin"))["seed"]
     command = f"explain s.json5@{seed} --allow-scenario --depth sentence --json"
     return lab.report(lab.orrery(command, PATH="/usr/bin:/bin"))["story"]
 
 
-def suspicion_ms(story):
-    """When the fault began that a story suspects without having shown that it is needed."""
-    assert not story["cause"]["is_needed"]
-    [fault] = [fault for fault in story["faults"] if fault["name"] == story["cause"]["fault"]]
-    return round(fault["begins_ns"] / 1e6)
+def shown_ms(story):
+    """When the faults began that a story without reruns shows."""
+    assert not story["cause"]["is_needed"] and "fault" not in story["cause"]
+    return [round(fault["begins_ns"] / 1e6) for fault in story["faults"]]
 
 
 @pytest.mark.parametrize("fault", ["connection-reset", "crash"])
@@ -54,19 +53,19 @@ def test_a_failed_test_is_traced_to_the_fault_that_broke_its_connection_earlier(
     scenario(lab, [*PAUSES, IDLE, {"at": "2500ms", "for": "100ms", "do": fault, "node": "broker"}])
     story = unchecked_story(lab)
     steps = " ".join(step["text"] for step in story["happened"])
-    assert [round(line["begins_ns"] / 1e8) for line in story["faults"]] == [25]
-    assert "test_b" in steps and "THIRD" not in steps and "pause" not in steps, steps
-    assert not story["cause"]["is_needed"] and f"the {fault} at 2500.0 ms, is suspected" in story["cause"]["text"]
-    assert "8 faults that could not be linked to the failure and 1 fault that struck nothing" in story["cause"]["text"]
+    assert 2500 in shown_ms(story) and "test_b" in steps and "THIRD" not in steps, steps
+    assert "No rerun has tested" in story["cause"]["text"] and "1 fault that struck nothing" in story["cause"]["text"]
+    text = lab.orrery("run s.json5 --allow-scenario", 1, PATH="/usr/bin:/bin")
+    assert f"the {fault} at 2500.0 ms, is needed, and enough" in text and "pause" not in text.split("HAPPENED")[1], text
 
 
-def test_reruns_overrule_a_wrong_suspect(lab):
+def test_the_last_fault_is_not_blamed_for_what_an_earlier_one_did(lab):
     # The test fails at its end, for a pause that it has noticed long before.
     late = "import time\nfor _ in range(30):\n    time.sleep(0.1)\nwas_paused = time.monotonic() - start > 3.5\n" \
            "time.sleep(5)\nassert not was_paused\n"
     pauses = [{"at": at, "for": "1s", "do": "pause", "node": "client"} for at in ("1s", "6s")]
     scenario(lab, pauses, test="import time\nstart = time.monotonic()\n" + late)
-    assert suspicion_ms(unchecked_story(lab)) == 6000
+    assert shown_ms(unchecked_story(lab)) == [1000, 6000]
     text = lab.orrery("run s.json5 --allow-scenario", 1)
     assert "pause at 1000.0 ms, is needed, and enough" in text and "6000.0 ms" not in text, text
 
@@ -75,17 +74,17 @@ def test_a_stall_names_its_dropped_connection_and_when_tcp_gives_up(lab):
     scenario(lab, [*PAUSES, {"at": "2500ms", "for": "1s", "do": "connection-drop", "node": "broker"}],
              test="import socket\nsocket.create_connection(('broker', 7000)).recv(9)\n")
     story = unchecked_story(lab)
-    assert suspicion_ms(story) == 2500
-    assert ("n3 still waits in recvfrom without a timeout on its connection to n1:7000; F1 dropped it silently at "
+    assert 2500 in shown_ms(story)
+    name = next(fault["name"] for fault in story["faults"] if round(fault["begins_ns"] / 1e6) == 2500)
+    assert (f"n3 still waits in recvfrom without a timeout on its connection to n1:7000; {name} dropped it silently at "
             "2.5000 s. TCP never gives up on it") in " ".join(step["text"] for step in story["happened"])
 
 
-def test_a_crash_loop_and_its_error_are_told_once(lab):
+def test_a_crash_loop_and_its_error_are_told_by_their_first_and_last_turn(lab):
     looping = {"command": ["/bin/sh", "-c", "sleep 1; echo 'ERROR no quorum'; exit 3"], "restart": True}
     scenario(lab, [], {"looping": looping}, test="import time\ntime.sleep(10)\nexit(1)\n")
     steps = " ".join(step["text"] for step in unchecked_story(lab)["happened"])
-    assert steps.count("no quorum") == steps.count("exited with code 3") == 1, steps
-    assert len(re.findall(r"\(\d times from", steps)) == 2, steps
+    assert steps.count("no quorum") == steps.count("exited with code 3") == 2, steps
 
 
 def test_the_same_failure_of_another_node_does_not_take_the_blame(lab):
@@ -105,7 +104,7 @@ def test_a_file_that_a_failed_start_names_is_traced_to_its_lost_write(lab):
     scenario(lab, [{"at": "1500ms", "for": "100ms", "do": "power-loss", "node": "db"}],
              {"db": {"command": [*PYTHON, "db.py"]}}, test="import time\ntime.sleep(3)\n")
     text = lab.orrery("fuzz s.json5 --allow-scenario --seeds 1..9 --max-failures 1 --jobs 1", 1)
-    assert re.search(r"writes 6 bytes to wal at offset 0 \(never synced\).*loses all or part of that write", text), text
+    assert re.search(r"writes `record` to wal \[lost at 1500.0 ms\].*logs: OSError: wal is empty", text), text
 
 
 def test_a_fault_that_was_in_effect_is_named_beside_the_deciding_one(lab):
@@ -118,7 +117,7 @@ def test_a_fault_that_was_in_effect_is_named_beside_the_deciding_one(lab):
     scenario(lab, PAUSES + script, programs, test="import time\ntime.sleep(10)\n")
     text = lab.orrery("run s.json5 --allow-scenario", 1)
     assert "the crash at 2500.0 ms, is needed" in text and "the pause" not in text, text
-    assert "at 1500.0 ms, is suspected too: it was in effect then" in text, text
+    assert "It is not enough alone" in text and "1500.0 ms F1 partitions n1 from n2" in text, text
 
 
 def test_a_request_that_fails_later_is_not_taken_for_the_one_that_the_assertion_names(lab):
@@ -134,6 +133,5 @@ unittest.main()
 """
     scenario(lab, [{"at": at, "for": "1s", "do": "lost-reply", "node": "broker"} for at in ("1500ms", "3500ms")],
              test=test)
-    story = unchecked_story(lab)
-    assert "a request about order 1" in story["cause"]["text"] and "suspected too" not in story["cause"]["text"]
-    assert "(2 such requests from" in " ".join(step["text"] for step in story["happened"])
+    steps = " ".join(step["text"] for step in unchecked_story(lab)["happened"])
+    assert "sends n1:7000 `order 1`" in steps, steps

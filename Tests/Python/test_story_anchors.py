@@ -1,6 +1,7 @@
 """Where a story begins: at the operations of a test program's history, and at the bytes that hold a value."""
 import json
 import os
+import re
 import signal
 import subprocess
 from pathlib import Path
@@ -22,7 +23,7 @@ def write(lab, store, client, script, chaos="12s", **clients):
 
 
 def story(lab):
-    """The story without reruns, whose suspect follows from the operations alone."""
+    """The story without reruns, which follows from the operations alone."""
     return lab.report(lab.orrery("explain s.json5@1 --allow-scenario --depth sentence --json", **PATH))["story"]
 
 
@@ -54,7 +55,7 @@ def test_a_checkers_finding_is_told_from_its_operations(lab, way):
     told = story(lab)
     invoked = [(round(step["ns"] / 1e9), step["text"]) for step in told["happened"] if "n2 invokes" in step["text"]]
     assert [time for time, _ in invoked] == [1, 4] and "write 41" in invoked[0][1] and "read" in invoked[1][1], told
-    assert "the crash at 2000.0 ms, is suspected" in told["cause"]["text"] and "exit" not in str(told["happened"]), told
+    assert "F1 crashes n1" in str(told["happened"]) and not re.search("exit|reset", str(told["happened"])), told
 
 
 def test_operations_of_unknown_times_are_not_placed(lab):
@@ -66,7 +67,7 @@ def test_operations_of_unknown_times_are_not_placed(lab):
 # A store whose log is binary and not synced, beside a synced text file whose numbers are those of the values.
 LOGGING = durable(
     "", 'items.append(value), open("segment", "ab").write(b"\\xff\\1" + value + b"\\xfe"), '
-        'put("NAME", b"0\\n1\\nevents 0 " + value.partition(b"_")[0] + b"\\n")')
+        'put("positions", b"events 0 %d\\n" % (len(items) - 1))')
 DRIVER = ASK + """from driver import CRASH, errors_as, padding, serve, unpadded
 def perform(request):
     with errors_as(CRASH, OSError):
@@ -78,13 +79,13 @@ serve(perform)
 """
 
 
-@pytest.mark.parametrize("name, size", [("positions", 40), ("replication-offset-checkpoint", 0)])
-def test_an_offset_is_not_taken_for_the_lost_value(lab, name, size):
-    write(lab, LOGGING.replace("NAME", name), DRIVER, [fault("crash", "store")], chaos="3s", workload="set", rate=4,
+@pytest.mark.parametrize("size", [40, 0])
+def test_a_number_that_only_equals_the_lost_value_is_not_dyed(lab, size):
+    write(lab, LOGGING, DRIVER, [fault("crash", "store")], chaos="3s", workload="set", rate=4,
           **({"value_bytes": [size, size]} if size else {}))
-    steps = " ".join(step["text"] for step in story(lab)["happened"])
-    assert not any(f"value {number} to {name}" in steps for number in range(20)), steps
-    assert not size or "to segment" in steps, steps
+    steps = " ".join(step["text"] for step in lab.report(lab.orrery("run s.json5 --allow-scenario --json", 1, **PATH))
+                     ["story"]["happened"])
+    assert re.search(r"\* to segment.*events 0 0` to positions", steps) and "* to positions" not in steps, steps
 
 
 @pytest.mark.slow

@@ -1,6 +1,7 @@
 """A story states nothing false: each sentence that concludes has a run in which it is true, and near misses.
 
 `RUNS` has the failing runs, and `CLAIMS` names for each sentence the run that must have it and those that must not.
+`STEPS` has what the recorded steps of a run must show, and those are checked against the call log.
 """
 import functools
 import html
@@ -16,6 +17,7 @@ from conftest import Lab
 from test_mechanisms import JUTE, PYTHON, SET, STORE, WORKER, ZOOKEEPER, durable, fault
 from test_process_faults import DRIVER, HEAD
 from test_resources import RECONNECTS, SERVER
+from test_story_steps import check_against_calls
 
 pytestmark = pytest.mark.slow
 ROOT = Path(__file__).parents[2]
@@ -29,8 +31,11 @@ def connect(host=None):
     peer = socket.create_connection((host or HOST, 7000), 0.3)
 def ask(*words):
     peer.sendall((f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode())
-    if not (line := peer.recv(9999)):
-        raise ConnectionError
+    line = b""
+    while not line.endswith(b"\n"):
+        if not (part := peer.recv(9999)):
+            raise ConnectionError
+        line += part
     return line[1:].decode().strip()
 def fails(call, *words):
     try:
@@ -313,6 +318,8 @@ lost_element("recovery skips a value, with no rollback",
 lost_element("recovery ends the log too early", logged("[:2]", 'put("log", value.ljust(200), 200 * len(items))'), CRASH)
 lost_element("the value is safely on disk", logged("[:2]"), POWER_LOSS)
 lost_element("the value is not synced", logged("", 'open("log", "ab").write(value.ljust(200))'), POWER_LOSS)
+lost_element("the value is written, and a crash follows",
+             logged("[:2]", 'open("log", "ab").write(value.ljust(200))'), CRASH)
 lost_element("a wipe removes the files", logged(""), fault("wipe", "store"))
 lost_element("the value is only in memory", STORE, CRASH)
 
@@ -364,15 +371,15 @@ connect(), serve(perform)
 """)
 
 
-for name, verb in ("client repeats a transaction", "INSERT"), ("client goes on with another transaction", "SELECT"):
+for name, verb in ("client repeats a transaction", "RPUSH"), ("client goes on with another transaction", "SADD"):
     define(name, {"store": STORE}, ASK + f"""
 def transaction(verb, value):
-    ask("BEGIN", ""), ask(verb, "transfers", value), ask("COMMIT", "")
+    ask("MULTI", ""), ask(verb, "transfers", value), ask("EXEC", "")
 connect(), time.sleep(2.5)
-if fails(transaction, "INSERT", "id-1"):
+if fails(transaction, "RPUSH", "id-1"):
     connect(), transaction("{verb}", "id-2")
     assert False
-""", lost_reply("COMMIT"))
+""", lost_reply("EXEC"))
 
 SHORT_PAUSE = fault("pause", "store", length="700ms")
 REFUSAL = fault("connection-limit", "store", length="700ms", error="refused")
@@ -402,7 +409,7 @@ driver("driver asks and fails", "connect(), globals().update(ask=lambda *words, 
 
 # Shared volumes.
 
-def nfs(name, late, pause="4s", **export):
+def nfs(name, late):
     holder = f"""import fcntl, os, time
 fcntl.flock(lock := open("/data/lock", "w"), fcntl.LOCK_EX), time.sleep(4)
 {late}
@@ -415,18 +422,14 @@ fcntl.flock(lock := open("/data/lock", "w"), fcntl.LOCK_EX)
 open("/data/f", "w").write("mine")
 for _ in range(10):
     os.path.exists("/data/g"), time.sleep(0.5)
-exit(1)
+assert open("/data/f").read() == "mine"
 """
     volumes = {"volumes": ["data:/data"]}
-    define(name, {"app": holder}, test, fault("pause", "app", "1500ms", pause), chaos=9, **volumes,
-           keys={"app": volumes, "nfs": {"exports": {"data": {"lease": "2s", **export}}}})
+    define(name, {"app": holder}, test, fault("pause", "app", "1500ms", "4s"), chaos=9, **volumes,
+           keys={"app": volumes, "nfs": {"exports": {"data": {"lease": "2s"}}}})
 
 
-LATE = 'open("/data/f", "w").write("late")'
-nfs("a holder writes after its lease", LATE)
-nfs("a holder is paused within its lease", LATE, "500ms", actimeo="0s")
-nfs("a holder locks again before it writes",
-    'fcntl.flock(lock, fcntl.LOCK_UN), fcntl.flock(lock, fcntl.LOCK_EX), ' + LATE)
+nfs("a holder writes after its lease", 'open("/data/f", "w").write("late")')
 for name, code, reader in [
         ("replicas overwrite a shared file", "", "get()"),
         ("replicas extend a shared file", "items[:] = get(); ", "get()[1:]")]:
@@ -512,7 +515,7 @@ time.sleep(1.5)
 
 
 def consumers(name, code, trouble, count=1):
-    test = unit_test('time.sleep(7), connect()\nassert ask("LRANGE", "ledger") == "?", "pay-4f2a is wrong"')
+    test = unit_test('time.sleep(7), connect()\nassert ask("LRANGE", "ledger") == "pay-4f2a", "pay-4f2a is wrong"')
     define(name, {"kafka": BROKER, "store": STORE, "consumer": CONSUMER + code + "\ntime.sleep(99)"}, test, trouble,
            roles={"consumer": count})
 
@@ -520,9 +523,13 @@ def consumers(name, code, trouble, count=1):
 KILL = fault("crash", "consumer", length="100ms")
 consumers("a consumer commits first", "if fetch(): commit(), time.sleep(1), store()", KILL)
 consumers("a consumer commits last", "if fetch(): store(), time.sleep(1), commit()", KILL)
-consumers("a consumer is killed before its work", "if fetch(): time.sleep(1), store(), commit()", KILL)
+consumers("a consumer is killed before its work", """
+if os.path.exists("started"): connect(), ask("RPUSH", "ledger", "restarted")
+open("started", "w")
+if fetch(): time.sleep(1), store(), commit()""", KILL)
 consumers("a consumer is replaced while it is paused",
-          'time.sleep(2 * (os.environ["ORRERY_INDEX"] == "2")), join()\nif fetch(): time.sleep(1), store()',
+          'time.sleep(2 * (os.environ["ORRERY_INDEX"] == "2")), join()\n'
+          'if fetch(): time.sleep(1), store(), commit()',
           fault("pause", "n3", length="4s"), count=2)
 
 
@@ -561,48 +568,11 @@ CLAIMS = [
     ("a request of its own", "client waits for its own orphan", "client waits for the holder"),
     ("whose reply it never read", "client waits for its own orphan", "client waits for the holder"),
     ("That is a cycle", "client and holder wait for each other", "client waits for the holder"),
-    # DatumCourse
-    ("the course of ", "a crash loses a job", "the value is only in memory"),
-    ("after which no message is seen to carry it", "a crash loses a job", "a job runs twice"),
-    ("never reaches these stages", "a crash loses a job", "a job runs twice"),
-    ("workers finish ", "a crash loses a job", "a job runs twice"),
-    ("which had it last, starts anew", "a crash loses a job", "a lost reply loses a job"),
-    # FileDamage
-    ("undoes unsynced changes to", "a removal overtakes a write", "a write is synced before a removal"),
-    ("fails operations on", "a full disk cuts a write short", "a full disk has room for an overwrite"),
-    ("was not synced before the", "a removal overtakes a write", "a write is synced before a removal",
-     "a write follows a removal", "a rename is undone after a synced write"),
-    ("lacks what was written to it afterwards", "a rename is undone after a synced write", "a rename is undone"),
-    ("undoes no change to a file", "a write is synced before a removal", "a removal overtakes a write",
-     "a wipe removes the files"),
-    # LateRequest
-    ("has given up on it, and after later requests", "a request arrives after its retry", "a retry follows its request",
-     "a read arrives after its retry"),
-    # Recovery
-    ("rolls back what it wrote for", "a lost truncation causes a rollback", "recovery skips a value, with no rollback"),
-    ("would have committed that", "a lost truncation causes a rollback",
-     "a journal that is never cleared causes a rollback"),
-    ("to end at offset", "recovery ends the log too early", "the value is safely on disk"),
-    ("undoes a rollback that", "a rollback is not synced", "a rollback is synced"),
-    # ReplicaReach
-    ("cannot have received it", "one replica syncs, and one is not told", "all replicas sync"),
-    ("cannot have synced it", "one replica syncs, and one is not told", "all replicas sync",
-     "all replicas write with O_DSYNC"),
     # RequestMishaps
-    ("so the next meets the old reply", "driver keeps its connection after a timeout",
-     "driver reconnects after a timeout"),
-    ("the request that is acknowledged does not contain", "driver connects again, and forgets the value",
-     "driver connects again, and sends the value"),
     ("retries a request, and ", "shop charges for each try", "shop charges once"),
-    ("so it arrives twice", "driver retries what has arrived", "driver retries what never arrived"),
-    ("but with other content", "driver retries without the value", "driver retries what has arrived"),
+    ("so it arrives twice", "a retry follows its request", "app repeats a write that never arrived"),
     ("has read the commit of the first", "client repeats a transaction", "client goes on with another transaction"),
-    ("retries a request, although", "driver retries what has arrived", "client goes on with another transaction"),
-    # SharedFiles
-    ("when its NFS lease expires", "a holder writes after its lease", "a holder is paused within its lease",
-     "a holder locks again before it writes"),
-    ("The caches of NFS give stale answers", "a holder writes after its lease", "a holder is paused within its lease"),
-    ("has stored, and none of its own writes", "replicas overwrite a shared file", "replicas extend a shared file"),
+    ("retries a request, although", "a retry follows its request", "client goes on with another transaction"),
     # ServerStory+Failure
     ("its last success before the failure", "driver hangs", "driver retries what never arrived"),
     (", which hangs", "driver hangs", "driver fails without asking"),
@@ -620,47 +590,43 @@ CLAIMS = [
      "client waits on a dropped connection"),
     ("TCP would give up on a silent peer", "client waits with keep-alive", "client waits for a reply"),
     ("it never sends another", "worker stops polling", "worker polls, but drops the jobs"),
-    # ServerStory+Trail and ServerStory+Files
-    ("replies without having written to its disk", "the value is only in memory", "the value is safely on disk"),
-    ("loses what it has only in memory", "the value is only in memory", "the value is safely on disk"),
-    ("loses the unsynced write of", "the value is not synced", "the value is safely on disk"),
-    ("never synced", "the value is not synced", "the value is safely on disk"),
-    ("loses all or part of that write", "the error names the damaged file", "the error names another file"),
+    # StepWords
+    ("[lost at 2000.0 ms]", "the value is not synced", "the value is safely on disk"),
+    ("never synced", "the value is written, and a crash follows", "the value is safely on disk",
+     "all replicas write with O_DSYNC", "replicas overwrite a shared file"),
+    ("`OK` [never read]", "driver retries what has arrived", "driver retries what never arrived"),
     # FailedExchange
     ("connects to n1:7000, and gets", "client cannot connect", "an unused connection is reset"),
-    # ServerStory+Faults, and Suspect with reruns
+    # FaultTrials
     ("is needed, and enough", "the last request is struck", "a partition lasts until a crash",
      "a crash follows the order"),
     ("No fault is needed", "a crash follows the order", "the last request is struck"),
-    ("Earlier faults play a part", "a partition lasts until a crash", "a full disk has room for an overwrite"),
-    ("it came after ", None, "app ignores a moved name"),
-    ("it was in effect then", "a partition lasts until a crash", "a partition ends before a crash"),
+    ("It is not enough alone", "a partition lasts until a crash", "a full disk has room for an overwrite"),
 ]
-# The same for the reasons of a suspicion, which a story gives only where no rerun has settled the cause.
-REASONS = [
-    ("still has the connection that it struck", "client waits on a dropped connection", "client waits for a reply"),
-    ("goes on using the connection to", "app ignores a moved name", "app follows a moved name, but stays broken"),
-    ("a request of the server that the clients call", "app reports the error", "the last request is struck"),
-    ("a request of the application while the test ran", "app swallows the error", "the last request is struck"),
-    ("a request of an operation that shows the violation", "a job runs twice", "a crash loses a job"),
-    ("it delayed a request until its client", "a request arrives after its retry", "a retry follows its request"),
-    ("it struck the consumer that had fetched", "a consumer commits last", "a consumer is killed before its work"),
-    ("whose retry repeated a write", "shop charges for each try", "shop charges once"),
-    ("it struck a request about ", "a request about the order is struck", "a crash follows the order"),
-    ("it came later, and could undo", "a crash follows the order", "a crash precedes the order"),
-    ("it took an unsynced write", "the value is not synced", "the value is safely on disk"),
-    (" from its way", "a value does not reach the replica", "a replica discards a value"),
-    ("it ended a process of", "the value is only in memory", "driver retries what never arrived"),
-    ("failed at the restart after it", "a rollback is synced", "a server exits without a restart"),
-    ("it is the last that damaged a file", "a full disk cuts a write short", "a full disk has room for an overwrite"),
-    ("it damaged a file that the error names", "the error names the damaged file", "the error names another file"),
-    ("first request that failed after the last success", "driver fails without asking",
-     "client hangs before any request"),
-    ("last request that failed", "the last request is struck", "a later request is refused"),
-    ("it struck a request that failed", "a later request is refused", "a server exits without a restart"),
-    ("it changed the clock of the failing node", None, "the store's clock is stepped"),
-    ("though nothing else links the two", "a server exits without a restart", "the last request is struck"),
-]
+# For each run, what its steps show, as a regular expression in which " … " stands for any text.
+STEPS = {
+    "a removal overtakes a write": r"`newnewnewnew` to table \[lost at 2000.0 ms\]; removes journal; syncs",
+    "a write is synced before a removal": r"`newnewnewnew` to table; syncs … removes journal",
+    "a write follows a removal": r"removes journal; syncs … `newnewnewnew` to table \[lost at",
+    "a rename is undone after a synced write": r"renames copy to table \[lost at 2000.0 ms\]; writes `new` to table;",
+    "a rollback is not synced": r"`oldoldoldold` to table \[lost at",
+    "a full disk cuts a write short": r"has room for \d+ of 9000 bytes in table",
+    "a lost truncation causes a rollback": r"\* to table; syncs table; truncates journal from \d+ to 0 bytes \[lost at"
+                                           r" … n1 starts; writes … to table",
+    "the value is safely on disk": r"writes `\d+`\* to log; syncs log; sends n2 `OK`",
+    "the value is only in memory": r"n1 reads `RPUSH set \d+`\* from n2; sends n2 `OK`\. … n1 starts",
+    "a wipe removes the files": r"writes `\d+`\* to log; syncs log … n1 starts",
+    "one replica syncs, and one is not told": r"n1 sends n2:7000 `RPUSH set` … n2 reads `RPUSH set` from n1; syncs",
+    "a value does not reach the replica": r"sends n2:7000 `RPUSH set \d+`",
+    "a replica discards a value": r"n2 reads `RPUSH set 7`\* from n1",
+    "driver retries without the value": r"n1 reads `RPUSH set \d+`\* … \[never read\] … n1 reads `RPUSH set \"\"`",
+    "driver connects again, and forgets the value": r"n1 reads `RPUSH set \"\"` from n2",
+    "a request arrives after its retry": r"`RPUSH set 1` -> `OK`, a reply that n2 never reads … `RPUSH set 1` -> `OK`",
+    "a crash loses a job": r"sends n2 `job-3` … F1 crashes n2",
+    "a job runs twice": r"reads `RPUSH jobs job-4` … \[never read\] … reads `RPUSH jobs job-4`",
+    "a holder writes after its lease": r"n1 loses its NFS lock on /data/lock … n1 … writes `late` to /data/f",
+    "replicas overwrite a shared file": r"n1 … writes `\d+`\* to /data/set … n2 reads `LRANGE set`",
+}
 
 
 @pytest.fixture(scope="module")
@@ -678,16 +644,10 @@ def found(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def told(found):
-    """The story of a run, with or without reruns."""
-    @functools.cache
-    def told(name, is_tested=True):
-        lab, record = found(name)
-        if not is_tested:
-            command = f"explain s.json5@{record['seed']} --allow-scenario --depth sentence --json"
-            record = lab.report(lab.orrery(command, **PATH))
-        story = record["story"]
+    """The story of a run."""
+    def told(name):
+        story = found(name)[1]["story"]
         assert story["happened"] and story["property"] != "cluster-starts", story
-        assert is_tested or story["cause"]["reruns"] == 0
         return story
     return told
 
@@ -702,24 +662,26 @@ def has(story, words):
     return words.lower() in prose(story).lower()
 
 
-ROWS = [(row, row in CLAIMS) for row in CLAIMS + REASONS]
+@pytest.mark.parametrize("words, run", [pytest.param(words, run, id=words) for words, run, *_ in CLAIMS if run])
+def test_a_sentence_appears_where_it_is_true(told, words, run):
+    assert has(told(run), words), prose(told(run))
 
 
-@pytest.mark.parametrize("words, run, is_tested", [
-    pytest.param(words, run, is_tested, id=words) for (words, run, *_), is_tested in ROWS if run])
-def test_a_sentence_appears_where_it_is_true(told, words, run, is_tested):
-    assert has(told(run, is_tested), words), prose(told(run, is_tested))
-
-
-@pytest.mark.parametrize("words, true_run, run, is_tested", [
-    pytest.param(words, true_run, run, is_tested, id=f"{words}: {run}")
-    for (words, true_run, *runs), is_tested in ROWS for run in runs])
-def test_a_sentence_is_absent_where_it_is_false(told, words, true_run, run, is_tested):
-    story = told(run, is_tested)
-    # Most sentences are about the deciding fault, so a story without one would pass for that reason alone.
-    if true_run and "fault" in told(true_run, is_tested).get("cause", {}) and "is needed" not in words:
-        assert "fault" in story["cause"], prose(story)
+@pytest.mark.parametrize("words, true_run, run", [
+    pytest.param(words, true_run, run, id=f"{words}: {run}") for words, true_run, *runs in CLAIMS for run in runs])
+def test_a_sentence_is_absent_where_it_is_false(told, words, true_run, run):
+    story = told(run)
+    # Most sentences are about a fault, so a story without one would pass for that reason alone.
+    if true_run and told(true_run)["faults"] and "is needed" not in words and "synced" not in words:
+        assert story["faults"], prose(story)
     assert not has(story, words), prose(story)
+
+
+@pytest.mark.parametrize("run", STEPS)
+def test_the_steps_show_what_happened_and_are_in_the_call_log(found, told, run):
+    assert re.search(STEPS[run].replace(" … ", ".*"), prose(told(run)), re.DOTALL), prose(told(run))
+    lab, record = found(run)
+    assert check_against_calls(lab, f"s.json5@{record['seed']}")
 
 
 def sources(pattern):
@@ -730,23 +692,17 @@ def sources(pattern):
 
 def test_a_sentence_without_a_true_run_is_in_the_source():
     text = "".join(sources("**/*.swift"))
-    assert [words for words, run, *_ in CLAIMS + REASONS if not run and words not in text] == []
+    assert [words for words, run, *_ in CLAIMS if not run and words not in text] == []
 
 
-def test_every_mechanism_and_every_reason_has_a_row():
+def test_every_mechanism_has_a_row():
     # These only join clauses that have rows of their own.
-    joining = ["chain.joined", "verdict)", "(tries)", "(action) ", "clauses.joined", "link(rest)", "(which)"]
-    known = [words for words, *_ in CLAIMS + REASONS] + joining
+    joining = ["chain.joined", "(tries)", "(action) ", "clauses.joined", "link(rest)", "(which)"]
+    known = [words for words, *_ in CLAIMS] + joining
     links = [call for text in sources("Mechanism/*.swift")
              for call in re.findall(r"(?s)(?<!func )\blink\((?:rest\)|.*?(?:events:|\n\n|\}\n))", text)]
-    reasons = re.findall(r'(?:reason|because):[^"]{0,40}(".*")', *sources("Suspect.swift"))
-    assert len(links) > 20 and len(reasons) > 15
-    assert [text for text in links + reasons if not any(words in text for words in known)] == []
-
-
-def test_of_two_faults_that_could_undo_a_request_none_is_called_the_first(told):
-    text = told("two crashes follow the order", False)["cause"]["text"]
-    assert text.count("could undo") == 2 and "first" not in text
+    assert len(links) > 10
+    assert [text for text in links if not any(words in text for words in known)] == []
 
 
 @pytest.mark.parametrize("run", ["store listens again", "a fault refuses connections"])
@@ -754,13 +710,13 @@ def test_refusals_are_not_taken_for_a_port_that_stays_closed(told, run):
     assert has(told(run), "ECONNREFUSED") and not has(told(run), "listens"), prose(told(run))
 
 
-def test_lines_that_differ_in_their_numbers_are_not_called_repeats(told):
-    assert has(told("app logs numbered attempts"), "(3 such lines"), prose(told("app logs numbered attempts"))
+def test_of_lines_that_differ_in_their_numbers_the_first_and_the_last_are_shown(told):
+    assert re.findall(r"ERROR try (\d)", prose(told("app logs numbered attempts"))) == ["1", "3"]
 
 
 def test_a_value_that_is_safely_on_disk_is_not_said_to_lack_durability(told):
     story = told("the value is safely on disk")
-    assert has(story, "(synced at") and has(story, "Later reads must see an acknowledged write"), prose(story)
+    assert has(story, "syncs log") and has(story, "Later reads must see an acknowledged write"), prose(story)
     assert not has(story, "durable"), prose(story)
 
 
@@ -775,7 +731,7 @@ open("started", "w"), os.sync(), time.sleep(1.5), os.write(log, b"a" * 500), tim
 
 def test_writes_on_both_sides_of_a_power_loss_are_not_merged(told):
     text = prose(told("a log is written before and after a power loss"))
-    assert "writes 500 bytes to log" in text and "writes 70 bytes to log" in text and "570" not in text, text
+    assert re.search(r"writes `a+\S*` to log \[lost at.*writes `b+\S*` to log", text, re.DOTALL), text
 
 
 def test_an_error_of_a_server_is_not_said_to_precede_the_failure_of_a_test(lab):
@@ -809,10 +765,10 @@ for kind, (node, key, hitting, idle, body) in OVERLAPS.items():
 @pytest.mark.parametrize("kind", OVERLAPS)
 @pytest.mark.parametrize("place", [0, 1])
 def test_of_two_overlapping_faults_of_one_kind_the_one_that_hit_is_named(told, kind, place):
-    story = told(f"{kind} {place} of two hits", False)
+    story = told(f"{kind} {place} of two hits")
     assert [entry["entry"] for entry in story["faults"]] == [place], prose(story)
     assert "1 fault that struck nothing" in story["cause"]["text"]
-    assert "is needed, and enough" in told(f"{kind} {place} of two hits")["cause"]["text"]
+    assert "is needed, and enough" in story["cause"]["text"]
 
 
 ZEROS = durable("", 'items.append(value), put("log", bytes(8), 8 * len(items))')
@@ -820,12 +776,12 @@ define("the value is written as zeros", {"store": ZEROS}, SET, CRASH, workload="
 
 
 def test_a_write_of_zeros_is_a_write(told):
-    assert not has(told("the value is written as zeros"), "without having written")
+    assert has(told("the value is written as zeros"), "writes 8 bytes to log")
 
 
 def test_a_headline_quotes_no_log(told):
     story = told("a rollback is synced")
-    assert "n1 logs: OSError: the data is corrupt" in prose(story)
+    assert "logs: OSError: the data is corrupt" in prose(story)
     assert story["headline"] == "n1 exited with code 1."
 
 
@@ -836,13 +792,12 @@ define("one fault among others is enough", {"store": STORE, "other": "import tim
 
 
 def test_a_fault_that_is_enough_is_told_from_the_rerun_without_the_others(told):
-    assert "Not shown: 4 faults" in told("one fault among others is enough", False)["cause"]["text"]
     story = told("one fault among others is enough")
     assert "the connection-reset at 2000.0 ms, is needed, and enough" in story["cause"]["text"]
-    assert "This story tells the rerun with that fault alone" in story["cause"]["text"]
+    assert "this story tells that run" in story["cause"]["trials"][0]["text"]
     assert [entry["name"] for entry in story["faults"]] == ["F1"]
     assert not re.search(r"crash|pause|Not shown|\bn2\b|F2", prose(story)), prose(story)
-    assert not has(told("the last request is struck"), "This story tells the rerun")
+    assert "this story tells" not in str(told("the last request is struck")["cause"])
 
 
 @pytest.mark.parametrize("run", [
@@ -851,7 +806,8 @@ def test_the_json_and_the_page_have_the_cause_of_the_terminal(found, run):
     lab, record = found(run)
     seed, cause = record["seed"], record["story"]["cause"]["text"]
     command = f"run s.json5 --seed {seed} --allow-scenario"
-    terminal = re.search(r"tested in \d+ reruns?\S* (.*?) WHAT HAPPENED", lab.orrery(command, 1, **PATH))[1]
+    pattern = r"tested in \d+ reruns?\S* (.*?) (?:With fewer|If the faults|Without any|WHAT HAPPENED)"
+    terminal = re.search(pattern, lab.orrery(command, 1, **PATH))[1]
     lab.orrery(f"report s.json5@{seed} --allow-scenario -o page.html", **PATH)
     page = html.unescape(re.search(r'<p class="why">(.*?)</p>', (lab.folder / "page.html").read_text())[1])
     assert terminal == lab.report(lab.orrery(command + " --json", 1, **PATH))["story"]["cause"]["text"] == page == cause
@@ -863,5 +819,5 @@ failed_test("a disk is still full at the failure", 'connect(), time.sleep(2.5), 
 
 
 def test_a_fault_of_a_disk_has_struck_before_it_ends(told):
-    text = told("a disk is still full at the failure", False)["cause"]["text"]
-    assert "the full-disk at 2000.0 ms, is suspected" in text, text
+    text = told("a disk is still full at the failure")["cause"]["text"]
+    assert "the full-disk at 2000.0 ms, is needed" in text, text

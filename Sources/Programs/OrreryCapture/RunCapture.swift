@@ -66,6 +66,10 @@ package final class RunCapture: @unchecked Sendable {
   package var timedCalls: Int = 0
   package var volumes: CapturedVolumes = CapturedVolumes()
   package var stalls: [CapturedStall] = []
+  /// Nil unless stacks are wanted, since reading them slows a run down.
+  package private(set) var origins: CapturedOrigins?
+  /// The command that decodes the scenario's own protocol, with the folder in which it runs.
+  package var decoder: (words: [String], folder: String)?
   /// Empty unless the scenario has variations.
   package var actors: [CapturedActor] = []
   package var waits: [CapturedWaits] = []
@@ -124,6 +128,22 @@ package final class RunCapture: @unchecked Sendable {
       Line(
         node: node, moment: stamp(), text: text, isError: isError, isComplaint: isComplaint,
         isFrame: isFrame))
+  }
+
+  /// A capture with all that a story needs.
+  package static func forStory() -> RunCapture {
+    let capture: RunCapture = RunCapture()
+    capture.origins = CapturedOrigins()
+    return capture
+  }
+
+  package var hasBooted: Bool { timeOfBoot == nil && present.event > 0 }
+
+  /// Notes that a node begins a system call with these frames; it takes no serial number, and so parts no two writes.
+  package func note(origin frames: [String], at node: Int) {
+    guard overflow == nil, !frames.isEmpty || origins?.isOpen(at: node) == true else { return }
+    origins?.add(
+      frames, at: node, since: Moment(event: present.event, time: present.time, serial: serial))
   }
 
   package func note(exit text: String, of node: Int) { exits.append((node, stamp(), text)) }

@@ -46,7 +46,7 @@ struct ConsumedRecord {
     let deliveries: [CapturedMessage] = fetched.filter(isIn)
     (self.name, self.deliveries) = (name, deliveries)
     writes = run.capture.messages.compactMap { request in
-      guard request.isRequest, request.sent < end, request.mayChangeData,
+      guard request.isRequest, request.sent < end, request.meaning.effect.mayWrite,
         let delivery = deliveries.last(where: {
           $0.recipient == request.sender && $0.received ?? end < request.sent
         }),

@@ -28,3 +28,33 @@ struct NumberedName: CustomStringConvertible {
     } != nil
   }
 }
+
+extension ArraySlice<UInt8> {
+  /// How many bytes on each side of a number must be text, so that binary data is not taken for digits.
+  private static let context: Int = 4
+
+  /// The index at which some digits form a number of their own: not part of a word, a time, an address or binary data.
+  func index(ofNumber digits: [UInt8]) -> Int? {
+    place(of: digits) { start in
+      let (before, after) = (
+        self[..<start].suffix(Self.context), self[(start + digits.count)...].prefix(Self.context)
+      )
+      let goesOn = { (near: UInt8?, far: UInt8?) -> Bool in
+        near?.isOfWord == true || near.map(".:-".utf8.contains) == true && far?.isDigit == true
+      }
+      return (before + after).allSatisfy { Unicode.ASCII.isASCII($0) } && before.isText
+        && after.isText
+        && !goesOn(before.last, before.dropLast().last)
+        && !goesOn(after.first, after.dropFirst().first)
+    }
+  }
+}
+
+extension UInt8 {
+  var isDigit: Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(self) }
+  /// Whether the byte is an ASCII letter or digit.
+  fileprivate var isOfWord: Bool {
+    isDigit || (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(self)
+      || (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(self)
+  }
+}

@@ -2,12 +2,11 @@
 ///
 /// The budget is a count, never a time, so the failure report says the same on every machine and under any load.
 package struct RerunBudget: Hashable, Sendable {
-  /// A budget without reruns, so that faults are only suspected and never confirmed.
+  /// A budget without reruns, so that no fault is tested.
   package static let none: RerunBudget = RerunBudget()
-  /// A budget with reruns only for minimising the injected thread stalls, which is done if no fault is suspected.
+  /// A budget with reruns only for minimising the injected thread stalls, which is done if no fault is named.
   package static let stallsOnly: RerunBudget = RerunBudget(stallReruns: mostStallReruns)
-  /// A budget for bisecting the faults, and for minimising the injected thread stalls if no fault is blamed or
-  /// suspected.
+  /// A budget for bisecting the faults, and for minimising the injected thread stalls if no fault is named.
   package static let usual: RerunBudget = RerunBudget(
     faultReruns: mostFaultReruns, stallReruns: mostStallReruns)
   /// A budget for testing every fault by omitting it, and for minimising the thread stalls even if a fault is blamed.
@@ -16,7 +15,7 @@ package struct RerunBudget: Hashable, Sendable {
 
   /// The most reruns for finding the fault that caused the failure.
   ///
-  /// That is enough for two wrong guesses (4 reruns), a bisection of 63 faults (6), and two tests of a fault alone.
+  /// That is enough for a wrong guess (2 reruns), a bisection of 127 faults (7), and three tests with fewer faults.
   private static let mostFaultReruns: Int = 12
   /// The most reruns for minimising the injected thread stalls.
   ///

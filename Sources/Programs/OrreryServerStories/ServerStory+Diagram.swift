@@ -22,16 +22,16 @@ extension ServerStory {
     return Set(indices.filter { $0 >= 0 }).sorted()
   }
 
-  /// The nodes affected by the faults that the report blames or suspects, each once.
+  /// The nodes affected by the faults that the report names, each once.
   private var struckNodes: [NodeID] {
-    let all: [Int] = named.map(\.impact).flatMap { impact in
+    let all: [Int] = named.flatMap { impact in
       impact.nodes
         + impact.hits.prefix(1).compactMap(\.flow).map { run.capture.flows[$0].key.client }
     }
     return Set(all).sorted().map { NodeID($0) }
   }
 
-  /// The blamed or suspected faults with what they affected and when, for the diagram and its legend.
+  /// The named faults with what they affected and when, for the diagram and its legend.
   var tracedFaults: TracedFaults {
     let strikes: [(Int, ClosedRange<Instant>)] = impacts.filter(\.isOfInstant).map {
       ($0.entry, $0.period)
@@ -48,9 +48,9 @@ extension ServerStory {
     return labelled
   }
 
-  /// A diagram row for each reply that a blamed or suspected fault dropped.
+  /// A diagram row for each reply that a named fault dropped.
   private var lostReplies: [Diagram.Row] {
-    named.map(\.impact).filter { $0.kind == .lostReply }.compactMap { impact in
+    named.filter { $0.kind == .lostReply }.compactMap { impact in
       guard case let (moment, flow?, _)? = impact.hits.first else { return nil }
       let key: CapturedFlow.Key = run.capture.flows[flow].key
       let reply: CapturedMessage? = run.messages(on: run.capture.flows[flow]).last { !$0.isRequest }

@@ -11,25 +11,23 @@ import Terminal
 extension ServerStory {
   /// How many of the last requests of a hung operation or a failed test are shown.
   private static let lastRequests: Int = 2
-  /// How soon after a blamed or suspected fault a program must exit for the exit to be attributed to that fault.
-  private static let exitDelay: Nanoseconds = .seconds(5)
   /// How many stuck connections of a node get a sentence of their own.
   private static let mostStuckConnections: Int = 2
   /// How many different system calls are listed for a node's waiting threads.
   private static let mostWaitKinds: Int = 6
   /// How often a server must have sent a kind of request for it to count as routine.
   private static let fewestRoutineRequests: Int = 3
-  /// How long before the failure's period or the main suspected fault began a server may have last sent a recurring
+  /// How long before the failure's period or the first named fault began a server may have last sent a recurring
   /// request, for that request to count as still in use then.
   private static let routineInterval: Nanoseconds = .seconds(2)
   /// A routine request counts as abandoned if it was not sent for this long before the run ended.
   private static let abandonedAfter: Nanoseconds = .seconds(10)
 
-  /// The failed request to report: one that the main suspected fault caused, or else the nearest to the failure.
+  /// The failed request to report: one that the first named fault caused, or else the nearest to the failure.
   var mainFailedExchange: FailedExchange? {
     let (all, earlier): ([FailedExchange], [Impact]) = (failure.failedExchanges, earlier)
     let nearest: FailedExchange? = failure.isLiveness ? all.first : all.last
-    let impact: Impact? = named.first?.impact
+    let impact: Impact? = named.first
     let own: FailedExchange? = all.lazy.filter {
       impact?.moment.instant ?? .start <= $0.period.upperBound
     }
@@ -39,17 +37,40 @@ extension ServerStory {
     return own ?? (calls.isEmpty && !(failure.isLiveness && !named.isEmpty) ? nearest : nil)
   }
 
-  /// The timeline entries for the main failed request, the last success, a hung operation, and a failed test's course.
-  var failureSteps: [Step] {
-    var steps: [Step] = []
-    if let failedExchange = mainFailedExchange {
-      let alike: [FailedExchange] = failure.failedExchanges.filter {
-        $0.shape == failedExchange.shape
-          && $0.request?.reply?.text == failedExchange.request?.reply?.text
+  /// The requests and connections that went wrong: the main one, that which the fault has struck, and the deepest.
+  private var tellingExchanges: [FailedExchange] {
+    [mainFailedExchange, struckExchange, failure.exchangesBehind.first].compactMap(\.self)
+  }
+
+  /// The requests whose steps show the failure of a test or a hang: those that went wrong, that name what an assertion
+  /// names, or that came last.
+  var tellingRequests: [CapturedMessage] {
+    var last: [CapturedMessage] = failure.hungCall.map { Array(run.traffic(of: $0)) } ?? []
+    if let node = testNode, clue == nil {
+      // The step in which a test ends may begin the next one.
+      last += run.requests[node].filter {
+        failure.period.contains($0.sent.instant)
+          && $0.sent.event != failure.test?.span?.upperBound.event
       }
-      let isSame: Bool = alike.allSatisfy { $0.request?.text == failedExchange.request?.text }
-      let count: String = repeats(alike.map(\.moment), as: isSame ? "times" : "such requests")
-      steps.append((failedExchange.moment, failedExchange.words(to: QuoteLength.full) + count))
+    }
+    return tellingExchanges.compactMap(\.request) + (clue?.requests ?? [])
+      + last.suffix(Self.lastRequests)
+  }
+
+  private var testNode: Int? {
+    guard calls.isEmpty, run.record.outcome.finding?.property == Finding.testProperty else {
+      return nil
+    }
+    return failure.nodes.first.flatMap { run.isServer($0) ? nil : $0 }
+  }
+
+  /// The timeline entries for failed connections, the last success, a hung operation, and a failed test's end.
+  var failureSteps: [Step] {
+    var steps: [Step] = tellingExchanges.filter { $0.request == nil }.grouped(by: \.shape).map {
+      same in
+      let alike: [Moment] = failure.failedExchanges.filter { $0.shape == same[0].shape }.map(
+        \.moment)
+      return (same[0].moment, same[0].words(to: QuoteLength.full) + repeats(alike))
     }
     if let call = failure.lastSuccess, !calls.contains(where: { $0.id == call.id }) {
       let action: String =
@@ -58,35 +79,13 @@ extension ServerStory {
     }
     if let call = failure.hungCall {
       steps.append((call.begins, "\(NodeID(call.node)) invokes \(call.request), which hangs"))
-      steps += run.traffic(of: call).suffix(Self.lastRequests).reversed().map {
-        ($0.sent, words(for: $0))
-      }
     }
     return steps + testSteps + laterFailures
   }
 
-  /// The timeline entries for the request of an application that the fault made fail, and for the deepest failed one.
-  var stepsBehind: [Step] {
-    [struckExchange, failure.exchangesBehind.first].compactMap(\.self).filter {
-      run.isServer($0.flow.key.client)
-    }
-    .map { ($0.moment, $0.words(to: QuoteLength.full)) }
-  }
-
-  /// The timeline entries for when a failed test began and ended, and for its last requests.
+  /// The timeline entry for when a failed test began and ended.
   private var testSteps: [Step] {
-    guard calls.isEmpty, let node = failure.nodes.first, !run.isServer(node),
-      run.record.outcome.finding?.property == Finding.testProperty
-    else { return [] }
-    // The step in which a test ends may begin the next one.
-    let own: [CapturedMessage] = run.requests[node].filter {
-      failure.period.contains($0.sent.instant)
-        && $0.sent.event != failure.test?.span?.upperBound.event
-    }
-    let requests: [Step] = own.suffix(clue == nil ? Self.lastRequests : 0).reversed().map {
-      ($0.sent, words(for: $0))
-    }
-    guard let test = failure.test, let span = test.span else { return requests }
+    guard let node = testNode, let test = failure.test, let span = test.span else { return [] }
     let fails: String = test.fixturePhase.map { "fails in the \($0) of a fixture" } ?? "fails"
     let status: TestResult.Status? = run.record.outcome.finding?.subject?.test?.status
     let ending: String =
@@ -98,7 +97,7 @@ extension ServerStory {
         "The test `\(test.name)`, which began on \(NodeID(node)) no earlier than "
           + "\(time(span.lowerBound)), \(ending)"
       )
-    ] + requests
+    ]
   }
 
   /// One timeline entry which says that a client failed all operations after its last success; empty if it did not.
@@ -129,34 +128,6 @@ extension ServerStory {
   func repeats(_ moments: [Moment], as noun: String = "times") -> String {
     guard moments.count > 1, let first = moments.min(), let last = moments.max() else { return "" }
     return " (\(moments.count) \(noun) from \(time(first)) to \(time(last)))"
-  }
-
-  /// The timeline entries for programs that exited, deadlocked or timed out, each message once and failing nodes first.
-  var exitSteps: [Step] {
-    let since: Moment = named.map(\.impact.moment).min() ?? span.lowerBound
-    // A process that has hung may die of the request for its traceback.
-    let end: Moment = failure.waits.map(\.survey.moment).reduce(end, min)
-    var exits: [(node: Int, text: String, moments: [Moment])] = []
-    for (node, moment, text) in run.capture.exits where moment.event > 0 {
-      // That is the end of the suite's first pass.
-      if node == failure.test?.node, moment < failure.test?.span?.lowerBound ?? .boot { continue }
-      let event: TraceEvent = run.events[moment.event - 1]
-      guard !event.kind.isOfWorld, since <= event.end, event.start <= end else { continue }
-      if let index = exits.firstIndex(where: { $0.text == text }) {
-        exits[index].moments.append(event.end)
-      } else {
-        exits.append((node, text, [event.end]))
-      }
-    }
-    let soon: Instant =
-      named.map { $0.impact.period.upperBound + Self.exitDelay }.max() ?? end.instant
-    let (own, others) = (
-      exits.filter {
-        failure.nodes.contains($0.node) && (calls.isEmpty || $0.moments[0].instant <= soon)
-      },
-      exits.filter { !failure.nodes.contains($0.node) && $0.moments[0].instant <= soon }
-    )
-    return (own + others).map { ($0.moments[0], $0.text + repeats($0.moments)) }
   }
 
   /// The timeline entries for where the threads of a stuck node are blocked, and which request it has stopped sending.
@@ -223,7 +194,7 @@ extension ServerStory {
       kinds[verb] = ((kinds[verb]?.count ?? 0) + 1, request)
     }
     let start: Instant = min(
-      failure.period.lowerBound, named.first?.impact.moment.instant ?? end.instant)
+      failure.period.lowerBound, named.first?.moment.instant ?? end.instant)
     let given = kinds.values.filter {
       $0.count >= Self.fewestRoutineRequests && start <= $0.last.sent.instant + Self.routineInterval
         && $0.last.sent.instant + Self.abandonedAfter < run.end.instant

@@ -1,49 +1,39 @@
-import Reporting
+import Supervisor
 import Checking
 import Determinism
 import Exploration
 import Histories
 import OrreryCapture
 import ProtocolKit
+import Reporting
 import Simulation
 import Terminal
 
 /// The analysis behind a story: the report that explains a failing run of real servers.
 ///
-/// It yields the report's timeline (`steps`), its verdict on the faults (`cause`), and the observations that connect
-/// fault and failure (`mechanism`). It begins at the failure, and follows that back through connections, processes and
-/// files to the faults that affected them.
+/// It finds where and when the violation shows. `StepRecord` explains how the programs' part is told, and
+/// `ServerStory+Faults.swift` how reruns test the faults.
 struct ServerStory {
-  /// A leader that is reported within this time of the run's start counts as elected earlier, during the cluster's
-  /// boot.
-  private static let firstInstant: Nanoseconds = .microseconds(1)
-  /// How many changes of leader before the main suspected fault are reported.
-  private static let earlierLeaderChanges: Int = 2
-  /// How many of the last requests of a pipelined batch the failure report quotes; they usually commit or acknowledge
-  /// the batch.
-  private static let pipelineEnd: Int = 2
-
   /// An entry of the report's timeline: a moment, and what happened then as a clause without a full stop.
   typealias Step = (moment: Moment, text: String)
 
+  /// What is reported within this time of the run's start, such as a leader, stems from the cluster's boot.
+  static let firstInstant: Nanoseconds = .microseconds(1)
   /// How many failed requests or connections are traced back to faults.
   ///
   /// Each takes a pass over all faults, and a retry loop has thousands.
   static let mostTracedExchanges: Int = 32
-  /// How many of an operation's last requests may appear in the timeline.
+  /// How many of an operation's last requests are followed.
   private static let mostRequests: Int = 8
-  /// The most entries of the report's timeline, which keeps it to about a screen.
-  ///
-  /// Only the blamed or suspected faults and the operations that show the violation may exceed this limit.
-  private static let mostSteps: Int = 15
+  /// The most steps of programs in a timeline, which keeps it to a few screens; a bundle has all.
+  private static let mostSteps: Int = 24
+  private static let mostLeaderChanges: Int = 6
+  /// How long before its first operation or fault a story begins, for what was under way then.
+  private static let leadIn: Nanoseconds = .milliseconds(50)
 
   @Boxed private(set) var run: CapturedRun
-  /// The operations that show the violation, in the order of the history.
-  let calls: [CapturedRun.Call]
-  /// The messages and disk writes that carried the value which the violation is about, such as a lost write.
-  ///
-  /// It is nil if there is no such value, or the recording of the run is incomplete.
-  @Boxed private(set) var trail: DatumTrail?
+  /// The operations that show the violation, and the write that it is about, in the order of the history.
+  private(set) var calls: [CapturedRun.Call]
   /// The item that a failed test's assertion names, such as `order 7`, with the requests that mention it; nil if none
   /// do.
   let clue: TestClue?
@@ -54,16 +44,16 @@ struct ServerStory {
   @Boxed private(set) var failure: Failure
   /// All faults of the run, ordered by when they first took effect.
   let impacts: [Impact]
-  /// The requests that a server read after their sender had given up, and that may bear on the failure.
-  let lateRequests: [LateRequest]
   /// All faults of the run, with the labels, such as `F1`, that the failure report gives some of them.
   var faults: StoryFaults
-  /// The faults that the report blames or suspects; the first is the main suspect, also called the deciding fault.
-  var named: [Suspect] = []
-  /// The result of the reruns that searched for the fault which caused the failure; nil if that search was not made.
-  @Boxed var check: FaultCheck?
-  /// Whether `run` is not the failing run itself, but its rerun with only the deciding fault.
-  var isOfRerun: Bool = false
+  /// The faults that the report shows; if reruns have found the deciding one, that is the first.
+  var named: [Impact] = []
+  /// The faults of the failing run that this one lacks.
+  var omitted: [Int] = []
+  /// Nil unless a twin run has been made.
+  @Boxed var marks: DyeMarks?
+  /// What the scenario's own decoder has made of the messages that Orrery cannot read; only looked up.
+  var decoded: [ObjectIdentifier: String] = [:]
   /// The unit in which the failure report writes times; set it to that of the report's space-time diagram before asking
   /// for any text.
   var scale: TimeScale = TimeScale(upTo: 0)
@@ -71,9 +61,7 @@ struct ServerStory {
   init(of run: CapturedRun) {
     (self.run, faults) = (run, StoryFaults(run.record))
     impacts = Impact.all(in: run, of: faults)
-    let datum: Datum? = Datum(in: run)
-    calls = Set(run.toldOperations + [datum?.call.id].compactMap(\.self)).sorted()
-      .map { run.calls[$0.position] }
+    let calls: [CapturedRun.Call] = Set(run.toldOperations).sorted().map { run.calls[$0.position] }
     let instant: Instant? = run.record.evidence?.instant
     let last: Moment =
       instant.flatMap { end in run.events.last { $0.instant <= end } }?.end ?? run.end
@@ -86,53 +74,78 @@ struct ServerStory {
         }
     let shown: Moment = isOpen ? last : calls.map { $0.ends ?? last }.max() ?? last
     let failure: Failure = Failure(in: run, shownBy: calls, until: shown)
-    self.failure = failure
+    (self.calls, self.failure) = (calls, failure)
     end = failure.test?.span?.upperBound ?? shown
     clue = failure.test?.assertion.flatMap { TestClue(of: $0, in: run) }
     consumedRecord = failure.test?.assertion.flatMap { [clue, end] in
       ConsumedRecord(of: $0, or: clue, in: run, until: end)
     }
-    lateRequests = LateRequest.all(in: run, during: calls, of: failure)
-    // What was not kept must not be told as something that did not happen.
-    let isWhole: Bool = run.capture.overflow.map { shown < $0 } ?? true
-    trail = datum.flatMap { isWhole ? DatumTrail(of: $0, in: run, until: shown) : nil }
   }
 
-  /// The part of the run that the failure report covers: from the first relevant operation, test or suspected fault
-  /// until the violation showed.
-  var span: ClosedRange<Moment> {
+  mutating func include(_ write: CapturedRun.Call) {
+    calls = (calls.filter { $0.id != write.id } + [write]).sorted { $0.id < $1.id }
+  }
+
+  /// When the first operation, test or line began that shows the violation.
+  var start: Moment? {
     let starts: [Moment?] =
       [calls.first?.begins, clue?.span.lowerBound, failure.lastSuccess?.begins]
       + [failure.test?.span?.lowerBound, failure.contradictingLines.first?.moment]
-      + named.map(\.impact.moment)
-    return min(starts.compactMap(\.self).min() ?? .boot, end)...end
+    return starts.compactMap(\.self).min()
+  }
+
+  /// The part of the run that the failure report covers: from that or the first named fault until the violation showed.
+  var span: ClosedRange<Moment> {
+    let first: Moment = min((named.map(\.moment) + [start].compactMap(\.self)).min() ?? .boot, end)
+    let earlier: TraceEvent? = run.events.prefix(first.event).last {
+      $0.instant + Self.leadIn < first.instant
+    }
+    return (earlier?.end ?? .boot)...end
+  }
+
+  /// An operation's last requests; a final read enters the history only with its answer, and has the request for that.
+  func requests(of call: CapturedRun.Call) -> [CapturedMessage] {
+    let own: ArraySlice<CapturedMessage> = run.traffic(of: call)
+    guard own.isEmpty, let end = call.ends, !run.isServer(call.node) else {
+      return own.suffix(Self.mostRequests)
+    }
+    return run.requests[call.node].filter { $0.reply?.received?.event == end.event }
+  }
+
+  /// The replies with which the operations have ended.
+  var answers: [CapturedMessage] {
+    calls.suffix(1).compactMap { requests(of: $0).last { $0.reply != nil }?.reply }
+  }
+
+  /// A test's runner repeats its errors in the headline, so its lines count only if they name what the assertion does.
+  func isWorthShowing(_ line: RunCapture.Line) -> Bool {
+    !line.isFrame && (line.node != failure.test?.node || clue?.name.isIn(line.text) == true)
   }
 
   func time(_ moment: Moment) -> String {
     scale.time(moment.instant.nanosecondsSinceStart)
   }
 
-  /// The report's timeline in order of time; all that is told about one simulation event is merged into one entry.
-  var steps: [Story.Step] {
-    var chosen: [Step] = (faultSteps + calls.flatMap(steps) + statementSteps).filter {
-      $0.moment.event > 0
+  /// The report's timeline in order of time, and how many of the chosen steps it has no room for.
+  func timeline(of record: StepRecord, chosenBy choice: StepChoice) -> (
+    steps: [Story.Step], omitted: Int
+  ) {
+    let (ranked, words): ([Int], StepWords) = (choice.ranked, StepWords(of: record, in: self))
+    let ofPrograms: [(entry: Step, place: Int?)] = ranked.prefix(Self.mostSteps).map {
+      ((record.steps[$0].moment, words.sentence(for: record.steps[$0])), $0)
     }
-    var events: Set<Int> = Set(chosen.map(\.moment.event))
-    for step in rankedSteps
-    where events.count < Self.mostSteps || events.contains(step.moment.event) {
-      chosen.append(step)
-      events.insert(step.moment.event)
+    let others: [Step] = faultSteps + calls.flatMap(steps) + failureSteps + waitSteps + leaderSteps
+    let all: [(entry: Step, place: Int?)] = others.map { ($0, nil) } + ofPrograms
+    let steps: [Story.Step] = all.filter { $0.entry.moment.event > 0 }.sorted {
+      $0.entry.moment < $1.entry.moment
     }
-    return chosen.sorted { $0.moment < $1.moment }.reduce(into: []) { steps, step in
-      let (event, text): (UInt64, String) = (
-        UInt64(step.moment.event), StoryWords.sentence(step.text)
-      )
-      guard steps.last?.event == event else {
-        return steps.append(Story.Step(ns: UInt64(step.moment.time), event: event, text: text))
-      }
-      let isKnown: Bool = steps[steps.count - 1].text.contains(text.dropLast())
-      if !isKnown { steps[steps.count - 1].text += " " + text }
+    .map { entry, place in
+      Story.Step(
+        ns: UInt64(entry.moment.time), event: UInt64(entry.moment.event),
+        text: StoryWords.sentence(entry.text),
+        step: place)
     }
+    return (steps, ranked.count - ofPrograms.count)
   }
 
   /// The timeline entries for an operation: its invocation, the simulator's notes on its client, and its completion.
@@ -148,39 +161,9 @@ struct ServerStory {
       steps += event.remarks.filter { !$0.subjects.contains(.destruction) }
         .map { (event.start, $0.text) }
     }
-    guard let end = call.ends else { return steps }
-    let isAcknowledgement: Bool = call.id == trail?.datum.call.id && call.hasSucceeded
-    let result: String =
-      isAcknowledgement
-      ? "gets the acknowledgement of \(call.request)"
-      : "completes \(call.request) -> \(call.answer)"
-    return steps + [(end, "\(node) \(result)")]
-  }
-
-  /// The timeline entries for an operation's requests, the most relevant first.
-  ///
-  /// The request with the value that the violation is about and the failed requests come first, then the others from
-  /// the last backwards.
-  func trafficSteps(of call: CapturedRun.Call) -> [Step] {
-    var traffic: ArraySlice<CapturedMessage> = run.traffic(of: call)
-    if let datum = trail?.datum, datum.call.id == call.id, !datum.hasOnlyDigits {
-      traffic = traffic.drop { !datum.isIn($0) }
-    }
-    let telling: [CapturedMessage] =
-      traffic.filter { $0 === trail?.datum.carrier }
-      + traffic.suffix(Self.mostRequests).filter { FailedExchange($0, in: run) != nil }
-    var known: Set<Int> = []
-    return (telling + traffic.suffix(Self.mostRequests).reversed())
-      .filter { known.insert($0.sent.serial).inserted }.map { request in
-        // Requests that were sent in one write are a pipeline, which makes one step.
-        let batch: [CapturedMessage] = traffic.filter { $0.sent.serial == request.sent.serial }
-        let shown: [CapturedMessage] =
-          batch.dropLast(Self.pipelineEnd).filter { $0 === request }
-          + batch.suffix(Self.pipelineEnd)
-        let exchanges: [String] = shown.map { $0.exchange(to: QuoteLength.full) }
-        let sender: String = "\(NodeID(request.sender)) sends \(request.address)"
-        return (request.sent, "\(sender) \(exchanges.joined(separator: ", then "))")
-      }
+    return steps
+      + [call.ends.map { ($0, "\(node) completes \(call.request) -> \(call.answer)") }].compactMap(
+        \.self)
   }
 
   /// A request and its reply as a clause.
@@ -188,11 +171,8 @@ struct ServerStory {
     "\(NodeID(request.sender)) sends \(request.address) \(request.exchange(to: QuoteLength.full))"
   }
 
-  /// The timeline entries about leadership.
-  ///
-  /// They say who leads each group of nodes when the reported period begins, then give the first change after the main
-  /// suspected fault and the last changes before it.
-  var leaderSteps: [Step] {
+  /// Who leads each role when the reported period begins, and each change within it.
+  private var leaderSteps: [Step] {
     let span: ClosedRange<Moment> = span
     var (before, within): (SortedMap<String, Step>, [Step]) = (SortedMap(), [])
     for (moment, node) in run.leaderChanges where moment <= span.upperBound {
@@ -202,10 +182,32 @@ struct ServerStory {
       let step: Step = (moment, "\(NodeID(node)) \(verb) the leader of \(role)")
       if moment < span.lowerBound { before[role] = step } else { within.append(step) }
     }
-    let turn: Moment = named.first?.impact.moment ?? span.lowerBound
-    var steps: [Step] = Array(before.values)
-    steps += within.filter { turn <= $0.moment }.prefix(1)
-    steps += within.filter { $0.moment < turn }.suffix(Self.earlierLeaderChanges)
-    return steps
+    return Array(before.values) + within.suffix(Self.mostLeaderChanges)
+  }
+
+  /// What a reader must know about the timeline.
+  func remarks(omitting unshown: Int) -> [String] {
+    let overflow: String? = run.capture.overflow.flatMap {
+      $0 < end
+        ? "Traffic and writes after \(time($0)) are missing here, since they exceed 256 MiB." : nil
+    }
+    let untimed: String =
+      "The steps lack the operations, whose times are unknown. Write each line of the history as it happens, or "
+      + "give it a time in nanoseconds of the monotonic clock."
+    let dye: String? = marks.map { marks in
+      let what: String = marks.dye.operation == nil ? "the value" : "that transfer's amount of"
+      let reach: String =
+        marks.parting.flatMap { $0 < end ? "only until \(time($0))" : nil } ?? "up to the violation"
+      return
+        "A * marks bytes that differ in a rerun with \(marks.dye.other) for \(what) \(marks.dye.number); "
+        + "both runs make the same calls \(reach)."
+    }
+    let rest: String =
+      "Not shown: \(StoryWords.count(unshown, noun: "further step")) that replay --bundle marks."
+    return [
+      overflow, run.isAboutTestHistory && run.calls.isEmpty ? untimed : nil, dye,
+      unshown > 0 ? rest : nil,
+    ]
+    .compactMap(\.self)
   }
 }

@@ -4,68 +4,116 @@ package import Exploration
 import Histories
 package import OrreryCapture
 import ProtocolKit
+import Terminal
 package import Reporting
 
-extension Story {
-  /// Builds the report on a failing run of real servers, from its events and what its programs sent, wrote and logged.
+/// The report on a failing run of real servers, from its events and what its programs sent, wrote and logged.
+package struct ServerReport: Sendable {
+  package let story: Story
+  /// Empty unless it was asked for.
+  package let bundle: [BundleLine]
+
+  /// This is the module's entry point; it returns nil if nothing is violated.
   ///
-  /// This is the module's entry point. It tests the cause by `reruns` as far as `budget` allows, and a run with many
-  /// system calls gets fewer of them. Returns nil if nothing is violated.
+  /// It tests the cause by `reruns` as far as `budget` allows, and a run with many system calls gets fewer of them.
   package init?(
-    ofServers record: RunRecord, capture: RunCapture, budget: RerunBudget, reruns: StoryReruns
+    of record: RunRecord, capture: RunCapture, budget: RerunBudget, reruns: StoryReruns,
+    hasBundle: Bool
   ) {
     guard let finding = record.outcome.finding, record.evidence != nil else { return nil }
     var servers: ServerStory = ServerStory(of: CapturedRun(record, capture: capture))
-    guard var scope = StoryScope(of: record, along: servers.drawnEvents) else { return nil }
+    guard let whole = StoryScope(of: record, along: servers.drawnEvents) else { return nil }
     let budget: RerunBudget = budget.limited(forCallsPerRun: capture.timedCalls)
     let reruns: StoryReruns = reruns.limited(to: budget)
-    let ablation: Ablation? = reruns.ablation(scope.ablationStart)
-    servers.nameFaults(
-      given: ablation, checkingBy: budget.faultReruns > 0 ? reruns.omittingFaults : nil)
-    if let alone = servers.withOnlyDecidingFault(by: reruns),
-      let own = StoryScope(of: alone.run.record, along: alone.drawnEvents)
-    {
-      (servers, scope) = (alone, own)
-    }
+    let ablation: Ablation? = reruns.ablation(whole.ablationStart)
+    let cause: (ServerStory) -> Story.Cause? = servers.reduce(
+      given: ablation, within: budget, by: reruns)
+    let scope: StoryScope = StoryScope(of: servers.run.record, along: servers.drawnEvents) ?? whole
     // Any stall shifts where the faults strike, so beside a fault it would often seem to be needed.
     let stalls: StallVerdict? =
       budget.isThorough || servers.named.isEmpty
-      ? StallVerdict(of: capture.stalls, by: reruns.allowingStalls) : nil
-
+      ? StallVerdict(of: servers.run.capture.stalls, by: reruns.allowingStalls(servers.omitted))
+      : nil
     let teller: StoryTeller = StoryTeller(scope, ablation: ablation, traced: servers.tracedFaults)
     let diagram: Diagram = servers.labelling(teller.diagram)
     servers.scale = diagram.scale
-    let captured: [Step] = servers.steps
-    let steps: [Step] = captured.isEmpty ? teller.eventSteps : captured
-    let cause: Cause? = servers.cause(isAblated: ablation != nil)
+    let all: StepRecord = StepRecord(of: servers.run)
+    let choice: StepChoice = StepChoice(for: servers, among: all)
+    let (captured, omitted): ([Story.Step], Int) = servers.timeline(of: all, chosenBy: choice)
+    let steps: [Story.Step] = captured.isEmpty ? teller.eventSteps : captured
     let test: (headline: String, reasons: [String])? =
       servers.testVerdict ?? servers.invariantVerdict
-    self.init(
+    bundle = hasBundle ? servers.bundle(of: all, chosenBy: choice) : []
+    story = Story(
       headline: test?.headline ?? servers.interruption + teller.headline,
       property: finding.property, key: teller.key,
       clients: teller.clients.map { servers.labelling($0.seen, of: $0.operation) },
       happened: stalls?.adding(to: steps) ?? steps,
-      why: (test?.reasons ?? teller.reasons) + servers.remarks, needed: teller.needed,
+      why: (test?.reasons ?? teller.reasons) + servers.remarks(omitting: omitted),
+      needed: teller.needed,
       faults: teller.faultLines, diagram: diagram, is_cut: teller.isCut, roles: teller.roles,
-      cycle: teller.cycle, cause: stalls?.adding(to: cause) ?? cause,
+      cycle: teller.cycle, cause: stalls?.adding(to: cause(servers)) ?? cause(servers),
       mechanism: teller.outageCycle.map { servers.mechanism + $0 } ?? servers.mechanism)
   }
 }
 
 extension ServerStory {
-  /// The story of the rerun that has only the deciding fault; nil unless that is enough, and other faults have struck.
-  fileprivate func withOnlyDecidingFault(by reruns: StoryReruns) -> ServerStory? {
-    guard let check, check.isEnoughAlone == true, let deciding = check.deciding,
-      impacts.contains(where: { $0.hasStruck && $0.entry != deciding }),
-      let (record, capture) = reruns.recording(
-        run.record.plan.entries.indices.filter { $0 != deciding })
-    else { return nil }
-    var alone: ServerStory = ServerStory(of: CapturedRun(record, capture: capture))
-    guard let impact = alone.impacts.first(where: { $0.entry == deciding }) else { return nil }
-    (alone.check, alone.isOfRerun) = (check, true)
-    alone.named = [Suspect(impact: impact, reason: "reruns blame it", isNeeded: check.isNeeded)]
-    alone.faults.name([deciding])
-    return alone
+  /// Becomes the story of the smallest rerun that fails, with its faults named and its write dyed.
+  ///
+  /// Returns what words the cause, which needs the story's scale of time.
+  fileprivate mutating func reduce(
+    given ablation: Ablation?, within budget: RerunBudget, by reruns: StoryReruns
+  )
+    -> (ServerStory) -> Story.Cause?
+  {
+    let trials: FaultTrials? =
+      ablation == nil && budget.faultReruns > 0
+      ? FaultTrials(for: self, by: reruns.omittingFaults) : nil
+    if let omitted = trials?.omitted, earlier.contains(where: { omitted.contains($0.entry) }),
+      let (record, capture) = reruns.recording(omitted)
+    {
+      self = ServerStory(of: CapturedRun(record, capture: capture))
+      self.omitted = omitted
+    }
+    let needed: [Int] = ablation?.blamedEntries(of: run.record.plan) ?? []
+    let blamed: [Int] = impacts.reversed().map(\.entry).filter {
+      needed.contains($0) || $0 == trials?.deciding
+    }
+    if let write = run.soughtWrite(near: impacts.first { $0.entry == blamed.first }?.moment) {
+      include(write)
+      if let dye = run.dye(of: write), let twin = reruns.dyeing(omitted, dye) {
+        marks = DyeMarks(of: dye, in: run, beside: twin)
+      }
+    }
+    nameFaults(blaming: blamed)
+    decode(by: reruns)
+    return { story in
+      guard !story.impacts.isEmpty || trials != nil else { return nil }
+      let name: String? = blamed.isEmpty ? nil : story.named.first.flatMap(story.name)
+      // The table of an ablation has its verdicts.
+      var cause: Story.Cause =
+        trials?.cause(in: story, commands: reruns.command)
+        ?? Story.Cause(
+          fault: name, is_needed: name != nil, reruns: 0, text: ablation == nil ? Self.untested : ""
+        )
+      cause.text = [cause.text, story.countOfOtherFaults ?? ""].filter { !$0.isEmpty }.joined(
+        separator: " ")
+      return cause
+    }
+  }
+
+  private mutating func decode(by reruns: StoryReruns) {
+    guard run.capture.decoder != nil else { return }
+    let unknown: [CapturedMessage] = run.capture.messages.filter {
+      $0.role == .opaque && $0.sent.event > 0
+    }
+    let bytes: [String] = unknown.map {
+      run.capture.secrets.masking(Array($0.bytes))[...].hexadecimal
+    }
+    for (message, text) in zip(unknown, reruns.decoding(bytes, run.capture) ?? [])
+    where !text.isEmpty {
+      decoded[ObjectIdentifier(message)] = "\(PrintableText(run.capture.secrets.masking(text)))"
+    }
   }
 
   /// The headline and the reasons of the failure report for a failed test; nil if no failed assertion is known.

@@ -1,6 +1,7 @@
 package import Determinism
 package import Exploration
 package import OrreryCapture
+package import Supervisor
 
 /// The functions by which a failure report repeats its run with changes, to test what caused the failure.
 ///
@@ -8,7 +9,7 @@ package import OrreryCapture
 ///
 /// Each function returns nil if it cannot give an answer, which is what the defaults do.
 package struct StoryReruns {
-  /// Repeats the run with only some stalls allowed, and returns those that occurred; nil if no more reruns are allowed.
+  /// Repeats a run with only some stalls allowed, and returns those that occurred; nil if no more reruns are allowed.
   package typealias StallRerun = (_ allowed: [CapturedStall]) -> (
     stalls: [CapturedStall], answer: RerunAnswer
   )?
@@ -19,19 +20,27 @@ package struct StoryReruns {
   package var omittingFaults: FaultCheck.Rerun = { _ in nil }
   /// Records the failing run without some faults, with the same finding as its first; nil if that does not show.
   package var recording: (_ omitted: [Int]) -> (RunRecord, RunCapture)? = { _ in nil }
-  /// Repeats the failing run with only some of its injected thread stalls.
-  package var allowingStalls: StallRerun = { _ in nil }
+  /// Records the failing run without some faults and with another number in one write, whatever its verdict.
+  package var dyeing: (_ omitted: [Int], Dye) -> RunCapture? = { _, _ in nil }
+  /// The command that repeats the failing run without some faults.
+  package var command: (_ omitted: [Int]) -> String = { _ in "" }
+  /// Has the scenario's own decoder put messages into words, one for each.
+  package var decoding: (_ hexadecimal: [String], RunCapture) -> [String]? = { _, _ in nil }
+  /// Repeats the failing run without some faults, and with only some of its injected thread stalls.
+  package var allowingStalls: (_ omitted: [Int]) -> StallRerun = { _ in { _ in nil } }
 
   package init() {}
 
   /// A copy of these functions for repeating a failing run, each of which returns nil once it has been called as often
   /// as `budget` allows.
   func limited(to budget: RerunBudget) -> StoryReruns {
-    var limited: StoryReruns = StoryReruns()
-    if budget.isThorough { limited.ablation = ablation }
-    limited.recording = recording
+    var limited: StoryReruns = self
+    if !budget.isThorough { limited.ablation = { _ in nil } }
+    if !budget.isThorough, budget.faultReruns == 0 { limited.dyeing = { _, _ in nil } }
     limited.omittingFaults = Self.limit(omittingFaults, to: budget.faultReruns)
-    limited.allowingStalls = Self.limit(allowingStalls, to: budget.stallReruns)
+    limited.allowingStalls = { [allowingStalls] in
+      Self.limit(allowingStalls($0), to: budget.stallReruns)
+    }
     return limited
   }
 

@@ -30,7 +30,9 @@ extension Scenario {
     try refuseFaults(beyond: options)
     try refuseNames(beyond: options)
     // A change of members is permitted once, for all nodes.
-    let others: [[String]] = operatorCommands.filter { !options.actions.map(\.words).contains($0) }
+    let others: [[String]] =
+      operatorCommands.filter { !options.actions.map(\.words).contains($0) }
+      + [options.plan.decoder].compactMap(\.self)
     let commands: [[String]] = (options.commands + others).withoutRepeats
     var programs = ExternalPrograms(
       commands: commands, nodes: options.plan.names, folder: options.plan.folder,

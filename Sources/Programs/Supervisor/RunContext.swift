@@ -1,7 +1,7 @@
 /// The observers and options that an `orrery` command passes to its runs of external programs, besides scenario and
 /// seed.
 ///
-/// None of them changes a run, except `choice`, `Instruments.stalls`, or a person in a debugger. One run uses the
+/// None of them changes a run, except `choice`, `dye`, `Instruments.stalls`, or a person in a debugger. One run uses the
 /// context at a time.
 package struct RunContext: @unchecked Sendable {
   /// The recorder of the logs, files and traffic of one run of real servers; nil if they are not wanted.
@@ -11,6 +11,7 @@ package struct RunContext: @unchecked Sendable {
   package var instruments: Instruments = Instruments()
   /// What takes the place of the scenario's own choice among its variations, in a rerun that looks for a cause.
   package var choice: VariationChoice?
+  package var dye: Dye?
   /// The source of a recording of calls to the nodes' simulated machines, which the run replays instead of running
   /// their programs again.
   ///
@@ -39,4 +40,16 @@ package struct Instruments: @unchecked Sendable {
   ///
   /// If it is nil, the delays are chosen from the seed.
   package var stalls: [UInt64: RawDuration]?
+}
+
+/// The change of one written number in a rerun, so that all bytes which then differ depend on that number.
+package struct Dye: Equatable, Sendable {
+  package let number: Int64
+  package let other: Int64
+  /// The place in the history of a transfer, whose amount others have too; nil for a value that is written only once.
+  package let operation: Int?
+
+  package init(from number: Int64, to other: Int64, in operation: Int?) {
+    (self.number, self.other, self.operation) = (number, other, operation)
+  }
 }

@@ -35,13 +35,11 @@ import Testing
     let story = try text(command, on: bench)
     let value = try #require(story.firstMatch(of: /Element (\d+) was acknowledged/)?.1, "\(story)")
     let log = try bench.read(".orrery/runs/s@0x1/n1/wal").split(separator: "\n")
-    let offset = log.prefix { $0 != value }.reduce(0) { $0 + $1.count + 1 }
     let copies = try bench.read(".orrery/runs/s@0x1/n2/wal").split(separator: "\n")
     for part in [
       "n1 starts as the leader of store", "F1 partitions n1 from n2",
-      "n1:7000 `add \(value)` -> `ok`",
-      "n1 writes the value \(value) to wal at offset \(offset) (synced at",
-      "n2 never reads (cut off by F1)",
+      "n1 reads `add \(value)`* from", "writes `\(value)`* to wal; syncs wal",
+      "`\(value)`* [never read]",
       "In all, \(log.count - copies.count) of \(log.count) acknowledged",
       "but n2 answered the read",
       " explain s.json5@0x1", "F1, the partition at 300.0 ms, is needed",
@@ -57,11 +55,9 @@ import Testing
     let story = try text(
       "fuzz s.json5 --seeds 1..9 --max-failures 1 --jobs 1",
       on: bench(trait, reader: "n1", script: script))
-    #expect(
-      story.contains(/\(never synced\).*F1 cuts the power.*loses the unsynced write/), "\(story)")
-    #expect(
-      story.contains("could not be recognised") == (trait == "coded") && !story.contains("noise"),
-      "\(story)")
+    let record = trait == "coded" ? "[a-j]+" : #"\d+"#
+    let steps = try Regex(#"writes `\#(record)`\* to wal \[lost at 800.0 ms\].*F1 cuts the power"#)
+    #expect(story.contains(steps) && !story.contains("noise"), "\(story)")
   }
 
   @Test func `explain tells the needed fault from the other`() throws {

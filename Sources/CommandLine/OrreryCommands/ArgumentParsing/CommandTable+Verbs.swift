@@ -88,6 +88,12 @@ extension CommandSpecification {
       .flag(.keep, help: "Keep the logs and files of real servers, even if the run passes."),
       .flag(.follow, help: "Print the logs of real servers while they run."),
       .output(.pcap, .capture, help: "Write the traffic of real servers, for Wireshark."),
+      .output(
+        .bundle, .bundle,
+        help: "Write the story of real servers and all their steps as JSON lines, for scripts."),
+      .value(
+        .without, "FAULTS", .text,
+        help: "Leave these faults out of a run of real servers; its story gives such commands."),
     ] + storyOptions,
     example: "\(Program.name) replay raft/swarm@0x2a")
 

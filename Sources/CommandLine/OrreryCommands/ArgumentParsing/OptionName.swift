@@ -128,6 +128,8 @@ extension OptionName<String> {
   static let profile: OptionName = OptionName("profile")
   static let envFile: OptionName = OptionName("env-file")
   static let pcap: OptionName = OptionName("pcap")
+  static let bundle: OptionName = OptionName("bundle")
+  static let without: OptionName = OptionName("without")
   static let node: OptionName = OptionName("node")
   static let grep: OptionName = OptionName("grep")
   static let value: OptionName = OptionName("value")

@@ -30,7 +30,17 @@ struct EventLog {
     [line(event)] + event.notes.map { noteMargin + $0 }
   }
 
-  /// The same within a width; a long text goes on below its beginning.
+  /// The lines of an event in a run that still goes on, where only the longest duration of a fault may be known.
+  static func text(ofCurrent event: TraceEvent, mayEndEarly: Bool) -> String {
+    var lines: [String] = lines(event)
+    if mayEndEarly, event.kind == .faultBegins, case .fault(let fault, _, let span) = event.content
+    {
+      lines[0] = margin(of: event) + "\(fault) for at most \(span)"
+    }
+    return lines.map { $0 + "\n" }.joined()
+  }
+
+  /// The lines of an event within a width; a long text goes on below its beginning.
   static func lines(_ event: TraceEvent, width: Int) -> [String] {
     let margin: String = margin(of: event)
     let below: String = TextLayout.padded("", to: margin.count)

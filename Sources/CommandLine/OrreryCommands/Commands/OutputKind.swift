@@ -15,6 +15,7 @@ enum OutputKind: String {
   case picture = "an SVG picture of Orrery"
   case coverage = "an LCOV tracefile"
   case capture = "a packet capture"
+  case bundle = "a bundle of a story"
   case results = "a results file"
   case baseline = "a list of known failures"
   case review = "a saved review"
@@ -85,6 +86,7 @@ enum OutputKind: String {
     case .coverage: text.hasPrefix("SF:") || text.hasPrefix("TN:")
     case .capture:
       Self.captureMarks.contains { head.starts(with: $0) || head.starts(with: $0.reversed()) }
+    case .bundle: text.hasPrefix(#"{"kind":"story","#)
     case .results: ResultsFile.isBeginning(String(text.prefix { !$0.isNewline }))
     case .baseline: BaselineList.isBeginning(text)
     case .review: SavedReview.isBeginning(text)

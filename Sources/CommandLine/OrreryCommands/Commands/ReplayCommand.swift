@@ -11,7 +11,11 @@ import Traces
 
 /// `orrery replay`: one seed again, compared with another process and with what was recorded.
 struct ReplayCommand {
+  private static let agreement: String = "another process agrees"
+
   let context: CommandContext
+
+  private var hasBundle: Bool { context.arguments[.bundle] != nil }
 
   func run() throws(CommandFailure) -> ExitCode {
     let (runs, capsules) = (context.arguments.runReferences, context.arguments.words)
@@ -20,6 +24,7 @@ struct ReplayCommand {
       || context.arguments[.debug] != nil || context.arguments[.pcap] != nil
       || context.arguments.has(.keep) || context.arguments[.calls] != nil
       || context.arguments.has(.follow) || context.arguments[.gdb] != nil
+      || hasBundle || context.arguments[.without] != nil
     if runs.isEmpty, context.arguments.has(.record) {
       throw CommandFailure("\(Program.name) replay: --record needs SCENARIO@SEED\n", code: .usage)
     }
@@ -40,6 +45,9 @@ struct ReplayCommand {
     let wantsLog = try context.wantsLog()
     var files: ServerFiles = files(of: file)
     try files.prepare()
+    let servers: ServerReplay = ServerReplay(context: context, file: file)
+    try servers.prepare()
+    files.change = try servers.change(of: seed)
     let calls: CallPrinter? = try CallPrinter(context, for: file)
     let gdb: DebugSession? = try DebugSession(context, for: file)
     let golden = GoldenFile(scenario: file.scenario.name, seed: seed)
@@ -51,6 +59,7 @@ struct ReplayCommand {
     }
     // A trap cannot be caught, so the other process goes first; real servers cannot trap ours, and are slow.
     let early: RunRecord? = file.runsServers ? try ownRun() : nil
+    if let early, files.change != nil { return try show(early, files: files, partner: nil) }
     if let early, gdb == nil { announce(early.outcome) }
     var worker = try SoleWorker(in: ProcessWorkers([file]))
     let reply = try RunProgress.during("in another process", of: file, in: context) {
@@ -89,7 +98,9 @@ struct ReplayCommand {
       return tell(record.outcome, expected: Digest(resuming: expected))
     }
     guard let recorded, let position = recorded.firstDivergence(from: digests) else {
-      return try show(record, files: files, hasGolden: recorded != nil)
+      let partner: String =
+        recorded == nil ? Self.agreement : "another process and the golden run agree"
+      return try show(record, files: files, partner: partner)
     }
     let revisions: [RevisionChange] = RevisionChange.all(
       simulator: recorded.simulatorRevision, kernel: recorded.kernelRevision)
@@ -98,7 +109,7 @@ struct ReplayCommand {
     }
     var moved: RunRecord = record
     moved.outcome.note(Caveat(.otherRevision, "\(golden.path) is of another revision"))
-    let code: ExitCode = try show(moved, files: files, hasGolden: false)
+    let code: ExitCode = try show(moved, files: files, partner: Self.agreement)
     tell(revisions, of: golden, in: file)
     return code
   }
@@ -129,7 +140,8 @@ struct ReplayCommand {
     ServerFiles(
       context: context, file: file, keepsAlways: context.arguments.has(.keep),
       capture: context.arguments[.pcap],
-      details: file.runsServers && StoryTelling(context).isWanted ? RunCapture() : nil)
+      details: file.runsServers && (StoryTelling(context).isWanted || hasBundle)
+        ? RunCapture.forStory() : nil)
   }
 
   /// Where two runs part.
@@ -212,32 +224,34 @@ struct ReplayCommand {
   }
 
   private func show(
-    _ record: RunRecord, files: ServerFiles, hasGolden: Bool
+    _ record: RunRecord, files: ServerFiles, partner: String?
   ) throws(CommandFailure) -> ExitCode {
     let file: ScenarioFile = files.file
     let outcome: Outcome = file.standingAlone(record.outcome, in: context)
     file.warnIfMoved(outcome)
-    let partner = hasGolden ? "another process and the golden run agree" : "another process agrees"
     let telling = StoryTelling(context)
     let isCaptured: Bool = files.details != nil && outcome.finding?.hasStory == true
-    let rerun: ServerRerun? = isCaptured ? ServerRerun(record, in: files.recording) : nil
-    var story: Story?
+    let omitted: [Int] = files.change?.omitted.places ?? []
+    let rerun: ServerRerun? =
+      isCaptured ? ServerRerun(record, in: files.recording, without: omitted) : nil
+    var (told, story): (ToldRun?, Story?)
     if !telling.comesLast(for: file) {
-      story =
-        if let rerun { try rerun.bestStory(in: file, for: context)?.story } else {
-          try telling.story(of: outcome, in: file)
-        }
+      told = try rerun?.bestStory(in: file, for: context, hasBundle: hasBundle)
+      story = rerun == nil ? try telling.story(of: outcome, in: file) : told?.story
     }
-    let code = show(outcome, of: file, story: story, partner: partner)
+    let code = show(outcome, of: file, story: telling.isWanted ? story : nil, partner: partner)
     try files.keep(seed: outcome.seed, hasFailed: outcome.finding != nil)
     if telling.comesLast(for: file), let rerun {
-      story = try rerun.bestStory(in: file, for: context)?.story
+      told = try rerun.bestStory(in: file, for: context, hasBundle: hasBundle)
+      story = telling.isWanted ? told?.story : nil
       story.map { telling.show($0, seed: outcome.seed) }
     } else if telling.comesLast(for: file) {
       story = try telling.tell(outcome, in: file)
     }
     files.tellWhere(seed: outcome.seed, hasFailed: outcome.finding != nil)
-    if let story { telling.end(outcome, story: story, in: file) }
+    try ServerReplay(context: context, file: file).writeBundle(of: told)
+    // The commands at the end of a story are about the unchanged run.
+    if let story, telling.isWanted, omitted.isEmpty { telling.end(outcome, story: story, in: file) }
     return code
   }
 

@@ -69,7 +69,7 @@ struct RunCommand {
     let known: String? = isTold ? Self.failure(of: seed, in: files.file).digest : nil
     if known != nil {
       files.file.adoptNodeNames()
-      files.details = RunCapture()
+      files.details = RunCapture.forStory()
     }
     let record: RunRecord = try files.run(
       seed: seed, level: wantsLog || known != nil ? .events : .none)

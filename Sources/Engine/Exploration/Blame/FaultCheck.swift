@@ -19,8 +19,6 @@ package struct FaultCheck {
   /// The lengths of the longest prefix of `struck` with which the run is known to pass (or -1), and of the shortest
   /// with which it is known to fail.
   private var bounds: (passing: Int, failing: Int)
-  /// How many reruns have given an answer.
-  package private(set) var runs: Int = 0
   /// Whether the violation recurs if the blamed fault (`deciding`) is the only one injected; nil if that is not known.
   package private(set) var isEnoughAlone: Bool?
   /// The plan index of a fault that is blamed instead of the earlier one that the bisection found; nil if there is
@@ -45,7 +43,6 @@ package struct FaultCheck {
         ?? (bounds.passing + bounds.failing + 1) / 2
       // Earlier faults that struck nothing are kept, since they may have changed the course of events.
       guard let shows = rerun(Array(all.drop { $0 != struck[count] })) else { return }
-      runs += 1
       if shows { bounds.failing = count } else { bounds.passing = count }
     }
     guard let deciding else { return }
@@ -54,7 +51,6 @@ package struct FaultCheck {
       return
     }
     isEnoughAlone = rerun(all.filter { $0 != deciding })
-    if isEnoughAlone != nil { runs += 1 }
   }
 
   /// Reruns with only the fault at plan index `entry`, and blames that fault instead if the violation recurs.
@@ -65,7 +61,6 @@ package struct FaultCheck {
     guard deciding != nil, struck[bounds.failing...].contains(entry),
       let shows = rerun(all.filter { $0 != entry })
     else { return }
-    runs += 1
     if shows { (substitute, isEnoughAlone) = (entry, true) }
   }
 
@@ -82,18 +77,6 @@ package struct FaultCheck {
     Ablation.Role.isNeeded(recursWith: deciding != nil, mayShowWithout: substitute != nil)
   }
 
-  /// Whether some rerun of the bisection ended without the violation.
-  package var hasPassed: Bool { bounds.passing >= 0 }
   /// Whether the violation occurs without any of the faults that had an effect.
   package var needsNoFault: Bool { bounds.failing == 0 }
-
-  /// Whether the fault at a plan index is within the range to which the bisection has narrowed the cause.
-  package func admits(_ entry: Int) -> Bool {
-    struck[max(0, bounds.passing)..<bounds.failing].contains(entry)
-  }
-
-  /// Whether the reruns show that the violation does not need the fault at a plan index.
-  package func clears(_ entry: Int) -> Bool {
-    entry != deciding && (isEnoughAlone == true || !struck[..<bounds.failing].contains(entry))
-  }
 }

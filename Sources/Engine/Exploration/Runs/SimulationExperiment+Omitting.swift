@@ -2,6 +2,9 @@ import Determinism
 import Simulation
 
 extension SimulationExperiment {
+  /// Whether a nemesis decides during the run when faults end.
+  package var endsFaultsOnCue: Bool { profile.placesFaults }
+
   /// What a recorded run shows without some of its faults; the record saves finding out those of a nemesis.
   package func outcome(of record: RunRecord, without faults: [Int]) -> Outcome {
     repeating(record, without: faults, recording: .none).outcome

@@ -40,8 +40,12 @@ enum StorySection {
       return "<li data-event=\"\(step.event)\"><time>\(time)</time> "
         + "<span>\(HTMLPage.escaped(step.text))</span></li>"
     }
+    let trials: [String] = (story.cause?.trials ?? []).map {
+      "<p>\(HTMLPage.escaped($0.text))</p>\n<pre>\(HTMLPage.escaped($0.replay))</pre>\n"
+    }
     return """
       \(story.cause.map { "<p class=\"why\">\(HTMLPage.escaped($0.text))</p>\n" } ?? "")\
+      \(trials.joined())\
       \(story.is_cut ? "<p class=\"dim\">Earlier events are left out.</p>" : "")
       <ol>
       \(items.joined(separator: "\n"))

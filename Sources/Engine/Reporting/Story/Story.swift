@@ -58,9 +58,11 @@ package struct Story: Codable, Hashable, Sendable {
     package var event: UInt64
     /// What happened.
     package var text: String
+    /// For what a program has done between two waits, its number in the bundle; otherwise null.
+    package var step: Int?
 
-    package init(ns: UInt64, event: UInt64, text: String) {
-      (self.ns, self.event, self.text) = (ns, event, text)
+    package init(ns: UInt64, event: UInt64, text: String, step: Int? = nil) {
+      (self.ns, self.event, self.text, self.step) = (ns, event, text, step)
     }
   }
 
@@ -78,11 +80,25 @@ package struct Story: Codable, Hashable, Sendable {
     package var entry: Int
   }
 
+  /// What a rerun without some faults has shown.
+  package struct Trial: Codable, Hashable, Sendable {
+    /// The result, in a sentence.
+    package var text: String
+    /// Whether the rerun has the violation.
+    package var fails: Bool
+    /// The command that repeats the rerun.
+    package var replay: String
+
+    package init(_ text: String, fails: Bool, replay: String) {
+      (self.text, self.fails, self.replay) = (text, fails, replay)
+    }
+  }
+
   /// The fault that decided a run of real servers.
   package struct Cause: Codable, Hashable, Sendable {
-    /// Its name in this story; null if no fault is suspected.
+    /// Its name in this story; null if no rerun has found one.
     package var fault: String?
-    /// Whether reruns have shown that it is needed; otherwise it is only suspected.
+    /// Whether reruns have shown that it is needed.
     package var is_needed: Bool
     /// How many reruns have checked it, apart from an ablation.
     package var reruns: Int
@@ -90,6 +106,8 @@ package struct Story: Codable, Hashable, Sendable {
     package var text: String
     /// The stalls of threads that are needed or suspected; null if they were not looked at.
     package var stalls: [String]?
+    /// The reruns on which the verdict rests; null if there are none.
+    package var trials: [Trial]?
 
     package init(fault: String?, is_needed: Bool, reruns: Int, text: String) {
       (self.fault, self.is_needed, self.reruns, self.text) = (fault, is_needed, reruns, text)

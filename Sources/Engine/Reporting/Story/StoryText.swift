@@ -151,7 +151,11 @@ package struct StoryText {
     guard let cause = story.cause, story.needed == nil || cause.stalls != nil else { return [] }
     let remark: String =
       cause.reruns > 0 ? "tested in \(StoryWords.count(cause.reruns, noun: "rerun"))" : "not tested"
-    return [heading(title, remark: remark)] + plain(hanging("  ", text: cause.text))
+    // A command is not wrapped, so that it can be copied.
+    let trials: [String] = (cause.trials ?? []).flatMap {
+      hanging("  ", text: $0.text) + ["    " + $0.replay]
+    }
+    return [heading(title, remark: remark)] + plain(hanging("  ", text: cause.text) + trials)
   }
 
   private var happened: [StyledLine] {

@@ -65,7 +65,9 @@ struct ApplicationConduct: Mechanism {
       let call = run.capture.messages.last(where: { call in
         call.isRequest && call.recipient == node
           && call.received.map { $0 <= exchange.moment } == true
-          && call.reply.map { exchange.moment <= $0.sent } == true
+          && call.reply.map {
+            exchange.period.upperBound <= $0.sent.instant && exchange.moment <= $0.sent
+          } == true
       }),
       let answer = call.reply, !answer.isError, !answer.text.lowercased().contains("error"),
       answer.sent <= story.end,
@@ -110,7 +112,7 @@ struct ApplicationConduct: Mechanism {
 extension ServerStory {
   /// The first request or connection of an application that the deciding fault has made fail; nil if there is none.
   var struckExchange: FailedExchange? {
-    guard let impact = named.first?.impact, impact.moment <= end else { return nil }
+    guard let impact = named.first, impact.moment <= end else { return nil }
     let callers: [Int] = run.applications + [failure.test?.node].compactMap(\.self)
     let earlier: [Impact] = earlier
     for node in callers {

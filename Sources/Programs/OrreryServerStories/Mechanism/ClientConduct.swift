@@ -29,7 +29,7 @@ struct ClientConduct: Mechanism {
     }
     guard story.failure.isLiveness else {
       let isAboutServers: Bool =
-        story.trail == nil && story.clue == nil && nodes.allSatisfy(run.isServer)
+        story.clue == nil && nodes.allSatisfy(run.isServer)
       return isAboutServers ? nodes.prefix(Self.mostNodes).compactMap(lastExchanges) : []
     }
     let lost: [Story.Link] = run.requests.indices.compactMap {
@@ -45,9 +45,9 @@ struct ClientConduct: Mechanism {
       .compactMap(\.self)
   }
 
-  /// When the trouble began: at the main suspected fault, or else at the last successful operation.
+  /// When the trouble began: at the first named fault, or else at the last successful operation.
   private var onset: Moment {
-    story.named.first?.impact.moment ?? story.failure.lastSuccess?.begins ?? .boot
+    story.named.first?.moment ?? story.failure.lastSuccess?.begins ?? .boot
   }
 
   /// The last moment at which the failing process is known to have been alive.
@@ -127,7 +127,7 @@ struct ClientConduct: Mechanism {
     let all: [CapturedFlow] = flows(of: node)
     guard let newest = all.last else { return nil }
     let attempts: [CapturedFlow] = all.filter { onset < $0.history.opened }
-    let since: String = story.named.first.map { title(of: $0.impact) } ?? time(onset)
+    let since: String = story.named.first.map { title(of: $0) } ?? time(onset)
     let ready: String? = run.capture.states.last { $0.node == newest.key.server && $0.moment < end }
       .flatMap {
         $0.state == .ready && onset < $0.moment

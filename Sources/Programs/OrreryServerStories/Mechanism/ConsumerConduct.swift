@@ -13,7 +13,7 @@ struct ConsumerConduct: Mechanism {
 
   var links: [Story.Link] {
     guard let record = story.consumedRecord,
-      story.named.isEmpty || story.named.contains(where: { story.strikesConsumer($0.impact) })
+      story.named.isEmpty || story.named.contains(where: { story.strikesConsumer($0) })
     else { return [] }
     let stored: [Stored] = record.effectiveWrites
     guard !stored.isEmpty else { return [earlyCommit(of: record)].compactMap(\.self) }

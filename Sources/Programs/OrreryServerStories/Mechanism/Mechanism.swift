@@ -1,3 +1,4 @@
+import Exploration
 import Reporting
 import Determinism
 import OrreryCapture
@@ -44,17 +45,16 @@ extension ServerStory {
 
   /// The observations that explain how the fault led to the failure.
   ///
-  /// There are none if the recording of the run is incomplete, since an absence then proves nothing.
+  /// They are for failed tests and for what has stopped happening, which have no written number to follow by its dye. There
+  /// are none if the recording of the run is incomplete, since an absence then proves nothing.
   var mechanism: [Story.Link] {
-    guard run.capture.overflow == nil else { return [] }
+    guard run.capture.overflow == nil,
+      failure.isLiveness || run.record.outcome.finding?.property == Finding.testProperty
+        || run.record.outcome.finding?.property == "no-leak"
+    else { return [] }
     let contention: Contention = Contention(story: self)
     let all: [any Mechanism] = [
-      LateArrival(story: self), ConsumerConduct(story: self), SharedFiles(story: self),
-      ApplicationConduct(story: self),
-      RequestMishaps(story: self),
-      DatumCourse(story: self),
-      ReplicaReach(story: self),
-      FileDamage(story: self), Recovery(story: self),
+      ConsumerConduct(story: self), ApplicationConduct(story: self), RequestMishaps(story: self),
       contention.links.isEmpty ? ClientConduct(story: self) : contention,
     ]
     return Array(all.flatMap(\.links).prefix(Self.mostLinks))

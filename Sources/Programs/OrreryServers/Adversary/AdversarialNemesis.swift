@@ -232,6 +232,8 @@ final class AdversarialNemesis: FaultPlacer, @unchecked Sendable {
     case .end(let target):
       placement.ended = held.filter { $0.servers.allSatisfy(assignment[target].contains) }.map(
         \.number)
+    case .release:
+      placement.ended = held.map(\.number).filter { plan.entries[$0].fault.kind == .clog }
     case .resume: placement.ended = held.map(\.number).filter { plan.entries[$0].fault.isPause }
     case .flash(let template, let target):
       placement.entries = entries(

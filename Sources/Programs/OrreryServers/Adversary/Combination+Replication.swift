@@ -8,7 +8,7 @@ extension Combination {
   static let ofReplication: [Combination] = [
     deposedLeader, unsyncedQuorum, unsyncedLeader, quorumFlip, laggingFollower, shortTerms,
     forgottenVote, majorityRestart, partialPartition, memberChange, unannouncedCommit, slowFollower,
-    unsyncedFollower, failingQuorum, stuckLeader, linkFaults,
+    unsyncedFollower, failingQuorum, stuckLeader, linkFaults, lateGrant,
   ]
 
   /// How many writes a lagging follower misses.
@@ -66,6 +66,17 @@ extension Combination {
     // A leader that resumes while it is cut off cannot learn of its successor before it answers.
     return onset + dice.pick([.hold(.delay, .leader)], [.hold(.delay, .leader)], []) + failover
       + [.resume, .wait(.time, .all, .brief)]
+  }
+
+  /// Holds back what is sent to the leader until after a failover, and then heals only that direction.
+  ///
+  /// The leader reads old grants and acknowledgements, and nothing that it sends brings it news of its successor.
+  private static let lateGrant: Combination = Combination(
+    name: "late-grant", weights: (4, 0), needs: [.delay]
+  ) { dice in
+    [.hold(.delayInput, .leader), .wait(.time, .all, .timeout), .hold(.mute, .leader)]
+      + dice.pick([.hold(.cutFromLeader, .followers)], [.hold(.cutFromLeader, .followers)], [])
+      + [.wait(.writes(1), .followers, .failover), .release, .wait(.time, .all, .timeout)]
   }
 
   /// Stalls the leader's disk for longer than a lease.

@@ -109,6 +109,8 @@ struct Combination: Sendable {
     case end(Target)
     /// Ends the held pauses, and leaves the other held faults in place.
     case resume
+    /// Ends the held clogs, so that what they have held back arrives while the other held faults last.
+    case release
     case wait(Cue, Target, Limit)
     /// Treats the server whose event ended the last wait as the new leader.
     case promote

@@ -133,11 +133,12 @@ enum Severity: Comparable {
         guard let level = level(named: name) else { continue }
         let isEnclosed: Bool = ["[\(name)]", "<\(name)>", "|\(name)|"].contains(
           where: String(word).has)
-        // Corosync writes the bare word between the time and a subsystem in brackets.
+        // Syslog's words stand bare between the time and a subsystem, as in `[MAIN]` or `store:`.
+        let next: Substring? = words.dropFirst(place + 1).first
         let isBare: Bool =
           place > 0 && word == name && words[place - 1].first?.isNumber == true
           && words[place - 1].contains(":")
-          && words.dropFirst(place + 1).first?.first == "["
+          && (next?.first == "[" || level >= .warning && next?.last == ":")
         let isMarked: Bool =
           isBare || name.allSatisfy(\.isUppercase) || beginsClause && word == "\(name):"
           || word.hasSuffix(":\(name)]") || ["[\(name)  ", "\t\(name)\t"].contains(where: line.has)

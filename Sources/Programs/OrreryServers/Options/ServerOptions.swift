@@ -185,6 +185,7 @@ struct ServerOptions: Sendable {
       try section.optional("accept_refusals")?.list { (name) throws(ScenarioError) in
         try name.string()
       } ?? []
+    plan.decoder = try section.optional("decoder")?.command()
     let omissions: [String] = try section.optional("not_carried_over")?.words() ?? []
     let omitted: String = "not carried over from the project: " + omissions.joined(separator: "; ")
     let texts: [String] =

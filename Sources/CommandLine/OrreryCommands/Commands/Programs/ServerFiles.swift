@@ -13,6 +13,9 @@ import Terminal
 
 /// Keeps what a run of real servers leaves: the logs and directories of its nodes, and its traffic.
 struct ServerFiles {
+  /// The unchanged run of a seed, and the faults that its rerun leaves out.
+  typealias Change = (base: RunRecord, omitted: FaultList)
+
   private static var root: String { StateFolder.path(of: "runs") }
   /// Keeps an interrupt from writing into the folder at the same time; true once all files are there.
   private static let folderLock: Mutex<Bool> = Mutex(false)
@@ -25,6 +28,7 @@ struct ServerFiles {
   /// What a story needs of the run, if one is to be told of it.
   var details: RunCapture?
   var recording: ServerRecording?
+  var change: Change?
 
   /// Refuses the options that need real servers, and a capture that cannot be written.
   func prepare() throws(CommandFailure) {
@@ -53,7 +57,12 @@ struct ServerFiles {
       $0.instruments.callLog = calls?.log(beside: recording)
       $0.instruments.debugger = gdb?.debugger
     }
-    func run() -> RunRecord { observed.experiment.run(seed: seed, recording: level) }
+    let simulation: SimulationExperiment? = observed.experiment.simulation?(seed)
+    func run() -> RunRecord {
+      change.flatMap { simulation?.record(of: $0.base, without: $0.omitted.places) }
+        ?? observed.experiment.run(seed: seed, recording: level)
+    }
+    let mayEndEarly: Bool = change == nil && simulation?.endsFaultsOnCue == true
     var written: Int = 0
     func printed() -> RunRecord {
       // The calls of a node would be mixed with the events.
@@ -63,7 +72,7 @@ struct ServerFiles {
         by: { event in
           gdb?.observe(event)
           guard prints else { return }
-          StandardOutput.write(EventLog.lines(event).map { $0 + "\n" }.joined())
+          StandardOutput.write(EventLog.text(ofCurrent: event, mayEndEarly: mayEndEarly))
           written += 1
         }, during: run)
     }

@@ -14,6 +14,7 @@ import Supervisor
 struct ToldRun: Sendable {
   let story: Story
   let run: ServerRerun
+  var bundle: [BundleLine] = []
 
   func page(replay: String) -> RunPage {
     RunPage(
@@ -34,9 +35,9 @@ extension ServerRerun {
     told(within: budget, in: file, ablation: ablation)?.story
   }
 
-  /// The story, and the run that it tells: this one, or its rerun with only the deciding fault.
+  /// The story, and the run that it tells: this one, or its rerun with fewer faults.
   private func told(
-    within budget: RerunBudget, in file: ScenarioFile,
+    within budget: RerunBudget, in file: ScenarioFile, hasBundle: Bool = false,
     ablation: @escaping (_ since: Instant) -> Ablation? = { _ in nil }
   ) -> ToldRun? {
     var reruns: StoryReruns = budget == .none ? StoryReruns() : reruns(in: file)
@@ -47,32 +48,41 @@ extension ServerRerun {
       told = rerun
       return (rerun.record, rerun.capture)
     }
-    return Story(ofServers: record, capture: capture, budget: budget, reruns: reruns).map {
-      ToldRun(story: $0, run: told)
+    reruns.decoding = { messages, capture in
+      capture.decoder.flatMap { OwnDecoder(words: $0.words, folder: $0.folder).texts(of: messages) }
     }
+    return ServerReport(
+      of: record, capture: capture, budget: budget, reruns: reruns, hasBundle: hasBundle
+    ).map { ToldRun(story: $0.story, run: told, bundle: $0.bundle) }
   }
 
   /// This run without some faults, focused on the same finding; nil if that does not show.
   private func recorded(without faults: [Int], in file: ScenarioFile) -> ServerRerun? {
-    guard let simulation = simulation(of: file), let wanted = record.outcome.finding else {
-      return nil
-    }
-    var context: RunContext = RunContext()
-    context.recording = ServerRecording(capturing: false, details: RunCapture())
-    let other: RunRecord = simulation.within(context).record(of: record, without: faults)
-      .focused { $0.signature == wanted.signature }
-    guard other.outcome.finding?.signature == wanted.signature, let recording = context.recording
+    guard let wanted = record.outcome.finding?.signature,
+      let other = changed(without: faults, in: file, into: .forStory())?.focused(on: wanted)
     else { return nil }
+    return other.record.outcome.finding?.signature == wanted ? other : nil
+  }
+
+  private func changed(
+    without faults: [Int], dye: Dye? = nil, in file: ScenarioFile, into capture: RunCapture
+  ) -> ServerRerun? {
+    let recording: ServerRecording = ServerRecording(capturing: false, details: capture)
+    var context: RunContext = RunContext()
+    (context.recording, context.dye) = (recording, dye)
+    let other: RunRecord? = simulation(of: file)?.within(context).record(
+      of: record, without: faults)
     TLSDecryption.offer(to: recording)
-    return ServerRerun(other, in: recording)
+    return other.flatMap { ServerRerun($0, in: recording, without: faults) }
   }
 
   /// The story with the usual reruns if they can be made, and otherwise without; every output tells this one.
-  func bestStory(in file: ScenarioFile, for context: CommandContext) throws(CommandFailure)
-    -> ToldRun?
+  func bestStory(in file: ScenarioFile, for context: CommandContext, hasBundle: Bool = false)
+    throws(CommandFailure) -> ToldRun?
   {
-    try testedStory(in: file, for: context)
-      ?? untestedStory(in: file).map { ToldRun(story: $0, run: self) }
+    guard record.outcome.finding?.hasStory == true else { return nil }
+    return try testedStory(in: file, for: context, hasBundle: hasBundle)
+      ?? told(within: .none, in: file, hasBundle: hasBundle)
   }
 
   /// The story without any rerun; nil if the finding has no story.
@@ -97,16 +107,17 @@ extension ServerRerun {
   ///
   /// Returns nil if there is nothing to test, or if a limit cuts the reruns off. Their partial results are then
   /// dropped, so the caller's untested story says `not tested` however far they had come.
-  private func testedStory(in file: ScenarioFile, for context: CommandContext)
+  private func testedStory(in file: ScenarioFile, for context: CommandContext, hasBundle: Bool)
     throws(CommandFailure)
     -> ToldRun?
   {
-    guard !record.plan.entries.isEmpty || !capture.stalls.isEmpty, simulation(of: file) != nil
-    else { return nil }
+    guard simulation(of: file) != nil else { return nil }
     let label: String = "rerunning to find the cause"
     do throws(CommandFailure) {
       return try RunProgress.during(label, of: file, in: context) { () throws(CommandFailure) in
-        try file.limits.watch(label) { .success(told(within: .usual, in: file)) }
+        try file.limits.watch(label) {
+          .success(told(within: .usual, in: file, hasBundle: hasBundle))
+        }
       }
     } catch {
       guard error.isCutOff else { throw error }
@@ -116,9 +127,11 @@ extension ServerRerun {
   }
 
   /// The experiment that repeats this run with changes; nil if such reruns could tell nothing about the finding.
+  ///
+  /// A run that lacks faults is such an experiment already.
   private func simulation(of file: ScenarioFile) -> SimulationExperiment? {
     guard let finding = record.outcome.finding, finding.hasStory, finding.isWorthAblation,
-      file.scenario.interventions.isEmpty
+      file.scenario.interventions.isEmpty, omitted.isEmpty
     else { return nil }
     return file.experiment.simulation?(record.outcome.seed)
   }
@@ -132,13 +145,17 @@ extension ServerRerun {
     reruns.omittingFaults = {
       simulation.outcome(of: record, without: $0).answer(about: finding).showsFailure
     }
-    reruns.allowingStalls = { allowed in
-      var context: RunContext = RunContext()
-      let details: RunCapture = RunCapture(limit: 0)
-      context.recording = ServerRecording(capturing: false, details: details)
-      context.instruments.stalls = Dictionary(allowed.map { ($0.key, $0.length) }) { $1 }
-      let outcome: Outcome = simulation.within(context).outcome(of: record, without: [])
-      return (details.stalls, outcome.answer(about: finding))
+    reruns.dyeing = { changed(without: $0, dye: $1, in: file, into: RunCapture())?.capture }
+    reruns.command = { command(in: file, without: $0) }
+    reruns.allowingStalls = { omitted in
+      { allowed in
+        var context: RunContext = RunContext()
+        let details: RunCapture = RunCapture(limit: 0)
+        context.recording = ServerRecording(capturing: false, details: details)
+        context.instruments.stalls = Dictionary(allowed.map { ($0.key, $0.length) }) { $1 }
+        let outcome: Outcome = simulation.within(context).outcome(of: record, without: omitted)
+        return (details.stalls, outcome.answer(about: finding))
+      }
     }
     return reruns
   }

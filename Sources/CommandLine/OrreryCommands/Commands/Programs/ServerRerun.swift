@@ -13,10 +13,12 @@ struct ServerRerun: Sendable {
   private(set) var record: RunRecord
   let capture: RunCapture
   let recording: ServerRecording
+  /// The faults of the seed that this run leaves out.
+  private(set) var omitted: [Int] = []
 
   init(of seed: UInt64, in file: ScenarioFile) {
     file.adoptNodeNames()
-    capture = RunCapture()
+    capture = RunCapture.forStory()
     let recording: ServerRecording = ServerRecording(capturing: false, details: capture)
     self.recording = recording
 
@@ -25,9 +27,10 @@ struct ServerRerun: Sendable {
   }
 
   /// Wraps a run that has already been made; returns nil unless its recording has a capture.
-  init?(_ record: RunRecord, in recording: ServerRecording?) {
+  init?(_ record: RunRecord, in recording: ServerRecording?, without omitted: [Int] = []) {
     guard let recording, let capture = recording.details else { return nil }
     (self.record, self.capture, self.recording) = (record, capture, recording)
+    self.omitted = omitted
   }
 
   /// Makes the run with a progress line, and within the limits of the command.
@@ -39,6 +42,13 @@ struct ServerRerun: Sendable {
         .success(ServerRerun(of: seed, in: file))
       }
     }
+  }
+
+  /// The command that repeats this run, or one without further faults.
+  func command(in file: ScenarioFile, without faults: [Int] = []) -> String {
+    let list: FaultList = FaultList(omitted + faults)
+    return CommandText.replay(file.reference, seed: record.outcome.seed)
+      + (list.places.isEmpty ? "" : " --without \(list)")
   }
 
   /// This run, with the finding that has a signature as its first finding.

@@ -144,7 +144,9 @@ final class Worker {
   func nextMessage(with effects: inout Effects<Frame>) -> JSON? {
     guard let request = open?.request, effects.now >= retryTime else { return nil }
     switch request.course {
-    case .message(let body): return body
+    case .message(let body):
+      return cluster.context.dye?.applied(
+        toRequest: body, ofOperation: open?.operation.position ?? 0) ?? body
     case .local(let completion):
       complete(as: completion, with: &effects)
       return nil
@@ -152,6 +154,7 @@ final class Worker {
   }
 
   func accept(_ reply: JSON, with effects: inout Effects<Frame>) {
+    let reply: JSON = cluster.context.dye?.removed(fromReply: reply) ?? reply
     guard let request = open?.request, case .message(let body) = request.course else {
       preconditionFailure("a driver is only given an open request")
     }

@@ -1,4 +1,5 @@
 #if os(Linux)
+import OrreryCapture
 import OrreryLinux
 import OrreryPlatform
 
@@ -105,6 +106,12 @@ final class CallTable: Sendable {
 
   func decide(_ call: TracedThread.Call, in context: CallContext) -> Treatment {
     if let result = call.result { return .answer(result) }
+    if isForServers, let host = context.kernel.host, let capture = host.capture,
+      capture.origins != nil
+    {
+      context.thread.process.origins.note(
+        call.row.name, of: context.thread, on: host.nodeIndex, in: capture)
+    }
     switch handling(of: call.row).action {
     case .allow: return .execute
     case .answer(let code): return .failure(code)

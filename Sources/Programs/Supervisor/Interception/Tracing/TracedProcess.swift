@@ -9,6 +9,7 @@ final class TracedProcess {
   static let leastVirtualIdentifier: pid_t = 5_000_000
 
   private(set) var identifier: pid_t
+  var origins: CallOrigins = CallOrigins()
   /// The dummy child that the parent waits for in place of this process; nil unless parent and child were restored from
   /// a snapshot.
   ///

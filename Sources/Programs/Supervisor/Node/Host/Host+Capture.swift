@@ -15,6 +15,7 @@ extension Host {
   /// either is replaced.
   func attachCapture() {
     capture?.secrets = plan.secrets
+    capture?.decoder = plan.decoder.map { ($0, plan.folder) }
     capture?.volumes.paths.formUnion(volumes.map(\.path))
     (stack.capture, disk.capture) = (capture, capture?.disk(of: nodeIndex))
   }

@@ -41,6 +41,8 @@ package struct HostPlan: Hashable, Sendable {
   package var secrets: Secrets = Secrets()
   /// The real folder that the nodes see as `/scenario`.
   package var folder: String = "."
+  /// The command that decodes messages for a story; no run uses it.
+  package var decoder: [String]?
   package var limits: ProgramLimits = ProgramLimits()
   /// The nodes that run test programs.
   package var testNodes: Range<Int> = 0..<0

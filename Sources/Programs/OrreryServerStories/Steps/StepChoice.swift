@@ -1,0 +1,224 @@
+import Determinism
+import OrreryBase
+import OrreryCapture
+import Reporting
+
+/// Selects the steps of a story; no rule has a quota, and steps that repeat each other are taken once.
+///
+/// The causal past of a violation is no use here, since heartbeats connect nearly all steps.
+struct StepChoice {
+  /// In the order in which they matter; the raw values are the names in a bundle.
+  enum Rule: String, CaseIterable {
+    /// It handles an operation or a request that shows the violation, or is among the last of a server that has failed.
+    case witness
+    case dyed
+    /// A power loss or a failed sync has undone one of its changes.
+    case lost
+    /// It has an ID that first appeared beside the followed value, such as that of a transaction.
+    case sameID = "same-id"
+    /// It reads the last message that the failing server had from some peer.
+    case lastHeard = "last-heard"
+    /// It marks a change of state: it starts or ends a program, logs a line, or changes a shared volume.
+    case log
+  }
+
+  /// An ID that more acts have identifies nothing.
+  private static let widestSpread: Int = 40
+  /// How far the messages of one operation are followed.
+  private static let largestTree: Int = 200
+  private static let lastSteps: Int = 3
+
+  /// The rule that has chosen each step, by the step's place.
+  private(set) var rules: SortedMap<Int, Rule> = SortedMap()
+  private let story: ServerStory
+  private let record: StepRecord
+  private let window: Range<Int>
+
+  init(for story: ServerStory, among record: StepRecord) {
+    (self.story, self.record, window) = (story, record, record.places(within: story.span))
+    let served: [[Int]] = story.calls.map(tree)
+    for tree in served { take(tree, by: .witness, onceFor: Self.likeness) }
+    // A retry is like its request, and must show all the same.
+    take(
+      story.calls.compactMap { story.requests(of: $0).last.flatMap(record.reader) }, by: .witness)
+    take(story.tellingRequests.compactMap(record.sender), by: .witness)
+    let failing: [Int] = lastStepsOfFailingServers
+    take(failing, by: .witness)
+    let dyed: [Int] = (0..<window.upperBound).filter { place in
+      story.run.isServer(record.steps[place].node)
+        && record.steps[place].acts.contains { story.marks?.has($0) == true }
+    }
+    take(dyed, by: .dyed) {
+      $0.acts.filter { story.marks?.has($0) == true }.map(\.verb).withoutRepeats.joined()
+    }
+    let isLost = { (act: Act) in act.loss.map { $0 <= story.end } == true }
+    take(window.reversed().filter { record.steps[$0].acts.contains(where: isLost) }, by: .lost) {
+      step in
+      step.acts.filter(isLost).map { "\($0.loss?.event ?? 0) \($0.verb) \($0.file ?? "")" }
+        .withoutRepeats.joined()
+    }
+    let submission: CapturedMessage? = story.calls.first { $0.function == "submit" }
+      .flatMap { story.requests(of: $0).first }
+    take(
+      sharingIDs(with: dyed.first ?? submission.flatMap(record.sender)), by: .sameID,
+      onceFor: Self.likeness)
+    take(
+      (story.answers.compactMap(record.sender) + failing.suffix(1)).flatMap(lastHeard),
+      by: .lastHeard)
+    takeLogs()
+  }
+
+  /// The chosen places, those that matter most first; of the lines of a log, errors and then the rarest.
+  var ranked: [Int] {
+    let counts: [String: Int] = Dictionary(
+      story.run.capture.lines.map { ($0.shape, 1) }, uniquingKeysWith: +)
+    let ranks: [(rank: (Int, Int, Int), place: Int)] = rules.map { place, rule in
+      let lines: [RunCapture.Line] = rule == .log ? record.steps[place].acts.compactMap(\.line) : []
+      let rarity: Int = lines.map { $0.isError ? 0 : counts[$0.shape] ?? 0 }.min() ?? 0
+      return ((Rule.allCases.firstIndex(of: rule) ?? 0, rarity, -place), place)
+    }
+    return ranks.sorted { $0.rank < $1.rank }.map(\.place).filter { !repeatsItsSenders($0) }
+  }
+
+  /// Whether a step only reads what chosen steps send; their rows already say if that was read late.
+  private func repeatsItsSenders(_ place: Int) -> Bool {
+    record.steps[place].acts.allSatisfy {
+      $0.read.flatMap(record.sender).flatMap { rules[$0] } != nil
+    }
+  }
+
+  private mutating func take(
+    _ places: [Int], by rule: Rule,
+    onceFor kind: (StepRecord.Step) -> String = { "\($0.moment.serial)" }
+  ) {
+    var known: Set<String> = []
+    for place in places where record.steps[place].moment <= story.end {
+      let step: StepRecord.Step = record.steps[place]
+      guard known.insert("\(step.node) \(kind(step))").inserted else {
+        continue
+      }
+      rules[place] = rules[place] ?? rule
+    }
+  }
+
+  /// What steps share that differ only in their numbers and their peers.
+  private static func likeness(of step: StepRecord.Step) -> String {
+    step.acts.map { "\($0.verb) \(($0.read ?? $0.sent)?.kindOfText ?? "")" }.withoutRepeats.joined()
+  }
+
+  /// The servers' steps that read an operation's requests or reply to them, and those that their messages reach meanwhile.
+  private func tree(of call: CapturedRun.Call) -> [Int] {
+    let requests: [CapturedMessage] = story.requests(of: call)
+    let replies: [Int] = requests.compactMap { $0.reply.flatMap(record.sender) }
+    let last: Int = replies.last ?? window.upperBound - 1
+    var (all, next): ([Int], Int) = (requests.compactMap(record.reader), 0)
+    while next < min(all.count, Self.largestTree) {
+      for place in successors(of: all[next], through: last)
+      where !all.contains(place) && story.run.isServer(record.steps[place].node)
+        && record.steps[place].hasOutput
+      {
+        all.append(place)
+      }
+      next += 1
+    }
+    return replies + all
+  }
+
+  /// The readers of what a step sends; if it sends nothing, as when it waits for a connection, its node's next step.
+  private func successors(of place: Int, through last: Int) -> [Int] {
+    let sent: [CapturedMessage] = record.steps[place].acts.compactMap(\.sent)
+    guard sent.isEmpty else { return sent.compactMap(record.reader).filter { $0 <= last } }
+    let later: ArraySlice<StepRecord.Step> = record.steps.prefix(last + 1).dropFirst(place + 1)
+    return later.firstIndex { $0.node == record.steps[place].node }.map { [$0] } ?? []
+  }
+
+  private var lastStepsOfFailingServers: [Int] {
+    let lines: [Moment] = story.failure.contradictingLines.map(\.moment)
+    let own: [Int] = (0..<window.upperBound).filter {
+      story.failure.nodes.contains(record.steps[$0].node)
+        && story.run.isServer(record.steps[$0].node)
+    }
+    guard lines.isEmpty else {
+      return own.filter { record.steps[$0].acts.contains { lines.contains($0.moment) } }
+    }
+    return story.calls.isEmpty && !story.failure.isLiveness ? own.suffix(Self.lastSteps) : []
+  }
+
+  /// The steps with an ID that no output had before those of a step; if some of these are dyed, only they count.
+  private func sharingIDs(with first: Int?) -> [Int] {
+    let outputs = { (place: Int) in record.steps[place].acts.filter { $0.read == nil } }
+    guard let first else { return [] }
+    var born: Set<ArraySlice<UInt8>> = Set(
+      outputs(first).filter { story.marks?.has($0) != false }.flatMap(\.ids))
+    for place in 0..<first where !born.isEmpty { born.subtract(outputs(place).flatMap(\.ids)) }
+    var holders: [ArraySlice<UInt8>: [Int]] = [:]
+    for place in first..<window.upperBound
+    where !born.isEmpty && story.run.isServer(record.steps[place].node) {
+      for id in record.steps[place].acts.flatMap(\.ids) where born.contains(id) {
+        holders[id, default: []].append(place)
+      }
+    }
+    return holders.values.filter { $0.count <= Self.widestSpread }.flatMap(\.self).sorted()
+  }
+
+  private func lastHeard(before place: Int) -> [Int] {
+    var peers: Set<Int> = []
+    return (0...place).reversed().filter { earlier in
+      record.steps[earlier].node == record.steps[place].node
+        && record.steps[earlier].acts.compactMap(\.read?.sender).count {
+          story.run.isServer($0) && peers.insert($0).inserted
+        } > 0
+    }
+  }
+
+  /// A line that repeats is folded to its first and its last.
+  private mutating func takeLogs() {
+    var alike: SortedMap<String, [Int]> = SortedMap()
+    for place in window {
+      for act in record.steps[place].acts {
+        switch act.kind {
+        case .log(let line) where story.isWorthShowing(line):
+          alike[line.shape, default: []].append(place)
+        case .start where act.moment.time < ServerStory.firstInstant.count: break
+        case .exit where act.node == story.failure.test?.node: break
+        case .start, .exit, .volume: alike["\(act.node) \(act.verb)", default: []].append(place)
+        case .change(let operation, _) where story.run.capture.volumes.has(operation.name):
+          alike["\(act.node) \(operation.name)", default: []].append(place)
+        default: break
+        }
+      }
+    }
+    take(alike.values.flatMap { $0.prefix(1) + $0.suffix(1) }, by: .log)
+  }
+}
+
+extension Act {
+  /// How far into a message or a write IDs are looked for.
+  private static let searchedBytes: Int = 512
+
+  /// Its numbers, and its words that end in one, such as `job-7`.
+  fileprivate var ids: [ArraySlice<UInt8>] {
+    let head: ArraySlice<UInt8> = bytes.prefix(Self.searchedBytes)
+    guard head.isText else { return [] }
+    let words: [ArraySlice<UInt8>] = head.split {
+      !$0.isDigit && !"-_".utf8.contains($0) && !Character(Unicode.Scalar($0)).isLetter
+    }
+    return head.split { !$0.isDigit }
+      + words.filter { $0.last?.isDigit == true && $0.first?.isDigit == false }
+  }
+}
+
+extension CapturedMessage {
+  /// Binary messages of an unknown protocol are told apart by their sizes.
+  var kindOfText: String { role == .opaque && bytes.text == nil ? "\(bytes.count)" : shape }
+}
+
+extension RunCapture.Line {
+  /// How many characters of a log line are quoted and compared; the message comes first, and details follow.
+  static let comparedLength: Int = 200
+
+  /// The line's node and its text without numbers, which all its repeats share.
+  var shape: String {
+    "\(node) \(Highlights.template(of: String(text.prefix(Self.comparedLength))))"
+  }
+}
