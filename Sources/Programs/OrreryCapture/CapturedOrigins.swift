@@ -1,3 +1,5 @@
+import OrreryBase
+
 /// The places in the programs' own code from which they have sent, written and synced.
 ///
 /// Each system call of a node ends the origin before it, so whatever is stamped in between belongs to that one call.
@@ -22,12 +24,8 @@ package struct CapturedOrigins {
   /// The frames of the call that a node was making at a moment; empty if they are not known.
   package func frames(of node: Int, at moment: Moment) -> [String] {
     guard let all = entries[node] else { return [] }
-    var (low, high): (Int, Int) = (0, all.count)
-    while low < high {
-      let middle: Int = (low + high) / 2
-      if all[middle].since < moment { low = middle + 1 } else { high = middle }
-    }
-    guard low > 0, all[low - 1].since.event == moment.event else { return [] }
-    return all[low - 1].stack.map { stacks[$0] } ?? []
+    let next: Int = all.partitioningIndex { moment <= $0.since }
+    guard next > 0, all[next - 1].since.event == moment.event else { return [] }
+    return all[next - 1].stack.map { stacks[$0] } ?? []
   }
 }

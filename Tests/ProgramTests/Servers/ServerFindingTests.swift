@@ -236,7 +236,7 @@ import Testing
     #expect(
       found.code == 1 && found.output.contains(/unsynced\s+write|creation\s+of\s+wal/),
       "\(found.output)")
-    #expect(found.output.contains(/n1 logs: recovered/))
+    #expect(found.output.contains(/logs:\s+recovered/))
     #expect(
       try bench.read(".orrery/runs/tutorial-power-loss@0x1/n1.log").contains("recovered 0 records"))
     try bench.edit("tutorial/power-loss.json5", #""server.py""#, #""server.py", "--fsync""#)

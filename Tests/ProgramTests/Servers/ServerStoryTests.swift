@@ -41,12 +41,13 @@ import Testing
       "n1 reads `add \(value)`* from", "writes `\(value)`* to wal; syncs wal",
       "`\(value)`* [never read]",
       "In all, \(log.count - copies.count) of \(log.count) acknowledged",
-      "but n2 answered the read",
+      "n2 reads `read` from",
       " explain s.json5@0x1", "F1, the partition at 300.0 ms, is needed",
     ] {
       #expect(story.contains(part), "\(part): \(story)")
     }
-    #expect(!story.contains(/routine|NEEDED|list checkers|recognised|NOT REPLAYABLE/), "\(story)")
+    #expect(story.matches(of: /logs: routine/).count == 1, "\(story)")
+    #expect(!story.contains(/NEEDED|list checkers|recognised|NOT REPLAYABLE/), "\(story)")
   }
 
   @Test(arguments: ["plain", "coded"])
@@ -57,13 +58,13 @@ import Testing
       on: bench(trait, reader: "n1", script: script))
     let record = trait == "coded" ? "[a-j]+" : #"\d+"#
     let steps = try Regex(#"writes `\#(record)`\* to wal \[lost at 800.0 ms\].*F1 cuts the power"#)
-    #expect(story.contains(steps) && !story.contains("noise"), "\(story)")
+    #expect(story.contains(steps) && !story.contains("* to noise"), "\(story)")
   }
 
   @Test func `explain tells the needed fault from the other`() throws {
     let pause = #"{ at: "700ms", for: "10ms", do: "pause", node: "n2" }"#
     let story = try text("explain s.json5@1", on: bench(script: "\(Self.cut), \(pause)"))
-    #expect(story.contains(/tested in 3 runs needed F1 .* Not needed: pause n2/), "\(story)")
+    #expect(story.contains(/tested in 3 runs needed F1 .* Not needed: F2 pause n2/), "\(story)")
   }
 
   @Test func `the story of a lock has both holders, and needs no fault`() throws {

@@ -26,6 +26,8 @@ struct StepChoice {
   private static let widestSpread: Int = 40
   /// How far the messages of one operation are followed.
   private static let largestTree: Int = 200
+  /// A line that a server logs more often while it serves a client is an access log, and marks no change of state.
+  private static let mostStateChanges: Int = 8
   private static let lastSteps: Int = 3
 
   /// The rule that has chosen each step, by the step's place.
@@ -33,9 +35,12 @@ struct StepChoice {
   private let story: ServerStory
   private let record: StepRecord
   private let window: Range<Int>
+  /// How often each shape of line was logged; only looked up.
+  private let repeats: [String: Int]
 
   init(for story: ServerStory, among record: StepRecord) {
     (self.story, self.record, window) = (story, record, record.places(within: story.span))
+    repeats = Dictionary(story.run.capture.lines.map { ($0.shape, 1) }, uniquingKeysWith: +)
     let served: [[Int]] = story.calls.map(tree)
     for tree in served { take(tree, by: .witness, onceFor: Self.likeness) }
     // A retry is like its request, and must show all the same.
@@ -70,11 +75,9 @@ struct StepChoice {
 
   /// The chosen places, those that matter most first; of the lines of a log, errors and then the rarest.
   var ranked: [Int] {
-    let counts: [String: Int] = Dictionary(
-      story.run.capture.lines.map { ($0.shape, 1) }, uniquingKeysWith: +)
     let ranks: [(rank: (Int, Int, Int), place: Int)] = rules.map { place, rule in
       let lines: [RunCapture.Line] = rule == .log ? record.steps[place].acts.compactMap(\.line) : []
-      let rarity: Int = lines.map { $0.isError ? 0 : counts[$0.shape] ?? 0 }.min() ?? 0
+      let rarity: Int = lines.map { $0.isError ? 0 : repeats[$0.shape] ?? 0 }.min() ?? 0
       return ((Rule.allCases.firstIndex(of: rule) ?? 0, rarity, -place), place)
     }
     return ranks.sorted { $0.rank < $1.rank }.map(\.place).filter { !repeatsItsSenders($0) }
@@ -171,13 +174,19 @@ struct StepChoice {
     }
   }
 
+  private func isRoutine(_ line: RunCapture.Line, of step: StepRecord.Step) -> Bool {
+    !line.isError && repeats[line.shape] ?? 0 > Self.mostStateChanges
+      && step.acts.contains { $0.read.map { !story.run.isServer($0.sender) } == true }
+  }
+
   /// A line that repeats is folded to its first and its last.
   private mutating func takeLogs() {
     var alike: SortedMap<String, [Int]> = SortedMap()
     for place in window {
       for act in record.steps[place].acts {
         switch act.kind {
-        case .log(let line) where story.isWorthShowing(line):
+        case .log(let line)
+        where story.isWorthShowing(line) && !isRoutine(line, of: record.steps[place]):
           alike[line.shape, default: []].append(place)
         case .start where act.moment.time < ServerStory.firstInstant.count: break
         case .exit where act.node == story.failure.test?.node: break
