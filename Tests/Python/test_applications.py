@@ -56,15 +56,15 @@ def story_without_reruns(lab, script):
 
 def test_a_story_tells_where_the_application_waits(lab):
     story = story_without_reruns(lab, [DROP])
-    assert "n3 still has the connection" in story["cause"]["text"]
+    assert any("F1, connection-drop" in step["text"] for step in story["happened"])
     assert any(re.match(r"n3 still waits .* to n1:7000", step["text"]) for step in story["happened"])
 
 
-def test_a_story_suspects_the_name_that_the_application_did_not_follow(lab):
+def test_a_story_shows_the_name_that_the_application_did_not_follow(lab):
     script = [{"at": "2s", "for": "6s", "do": "process-pause", "node": "n3"},
               {"at": "3s", "do": "name-move", "node": "n2"}]
-    cause = story_without_reruns(lab, script)["cause"]["text"]
-    assert re.match(r"F\d, the name-move .* n3 goes on using the connection to n1", cause)
+    steps = " ".join(step["text"] for step in story_without_reruns(lab, script)["happened"])
+    assert re.search(r"primary moves from n1 to n2.* n3 reads `(PUT|GET) [^.]*; sends n1:7000 ", steps), steps
 
 
 def test_writes_that_hang_get_enough_tries_for_a_verdict(lab):

@@ -57,6 +57,14 @@ extension ServerStory {
       + last.suffix(Self.lastRequests)
   }
 
+  /// The last operation that a stalled client has failed, whose steps show the lasting trouble; empty if there is none.
+  var lastFailedCall: [CapturedRun.Call] {
+    guard failure.isLiveness else { return [] }
+    return run.calls.filter {
+      $0.node == failure.nodes.first && !$0.hasSucceeded && $0.ends ?? run.end <= end
+    }.suffix(1)
+  }
+
   private var testNode: Int? {
     guard calls.isEmpty, run.record.outcome.finding?.property == Finding.testProperty else {
       return nil

@@ -38,6 +38,8 @@ struct DyeMarks {
 
   func has(_ act: Act) -> Bool { marked.contains(Self.key(of: act)) }
 
+  /// The acts whose bytes differ from their twins'.
+  ///
   /// A write is recorded with only the bytes that it has changed, which depend on what was there. So over dyed bytes,
   /// only those count that both runs have changed.
   private static func differing(among pairs: some Sequence<(Act, Act)>) -> [Act] {

@@ -41,7 +41,7 @@ struct StepChoice {
   init(for story: ServerStory, among record: StepRecord) {
     (self.story, self.record, window) = (story, record, record.places(within: story.span))
     repeats = Dictionary(story.run.capture.lines.map { ($0.shape, 1) }, uniquingKeysWith: +)
-    let served: [[Int]] = story.calls.map(tree)
+    let served: [[Int]] = (story.calls + story.lastFailedCall).map(tree)
     for tree in served { take(tree, by: .witness, onceFor: Self.likeness) }
     // A retry is like its request, and must show all the same.
     take(
