@@ -286,6 +286,10 @@ os.fsync(put("copy", b"new")), os.rename("copy", "table"), {}, put("copy", b"nex
 for name, more in [
         ("a rename is undone after a synced write", 'os.fsync(put("table", b"new"))'), ("a rename is undone", 0)]:
     files(name, REPLACE.format(more), fails_if=IS_OLD, options={"names": "strict"})
+STALL = fault("stalled-disk", "store", "500ms", "2s")
+SYNC = 'file = os.open("table", os.O_WRONLY); os.write(file, b"new"), os.fsync(file)'
+files("a sync is slow", f"start = time.time(); {SYNC}; assert time.time() < start + 0.1", STALL)
+files("a crash ends a sync", SYNC + ', open("done", "w")', STALL, CRASH, fails_if='not os.path.exists("done")')
 files("a rollback is not synced", UNDO, fails_if='"new" in table')
 files("a rollback is synced", UNDO + ", os.sync()")
 files("a full disk cuts a write short", 'with contextlib.suppress(OSError): open("table", "ab", 0).write(bytes(9000))',
@@ -595,6 +599,8 @@ CLAIMS = [
     ("never synced", "the value is written, and a crash follows", "the value is safely on disk",
      "all replicas write with O_DSYNC", "replicas overwrite a shared file"),
     ("`OK` [never read]", "driver retries what has arrived", "driver retries what never arrived"),
+    ("syncs table [until 25", "a sync is slow", "a crash ends a sync"),
+    ("[never returns]", "a crash ends a sync", "a sync is slow"),
     # FailedExchange
     ("connects to n1:7000, and gets", "client cannot connect", "an unused connection is reset"),
     # FaultTrials

@@ -194,12 +194,16 @@ struct ServerStory {
     let untimed: String =
       "The steps lack the operations, whose times are unknown. Write each line of the history as it happens, or "
       + "give it a time in nanoseconds of the monotonic clock."
-    let dye: String? = marks.map { marks in
-      let what: String = marks.dye.operation == nil ? "the value" : "that transfer's amount of"
+    let dye: String? = marks.flatMap { marks in
+      guard !marks.isEmpty else { return nil }
+      let transfer: Moment? = marks.dye.operation.map { run.calls[$0].begins }
+      let what: String =
+        transfer.map { "the amount of the transfer invoked at \(time($0))" }
+        ?? "the value \(marks.dye.number)"
       let reach: String =
         marks.parting.flatMap { $0 < end ? "only until \(time($0))" : nil } ?? "up to the violation"
       return
-        "A * marks bytes that differ in a rerun with \(marks.dye.other) for \(what) \(marks.dye.number); "
+        "A * marks bytes that differ in a rerun with \(marks.dye.other) for \(what); "
         + "both runs make the same calls \(reach)."
     }
     let rest: String =

@@ -1,8 +1,8 @@
 /// The observers and options that an `orrery` command passes to its runs of external programs, besides scenario and
 /// seed.
 ///
-/// None of them changes a run, except `choice`, `dye`, `Instruments.stalls`, or a person in a debugger. One run uses the
-/// context at a time.
+/// None of them changes a run, except `choice`, `dye`, `Instruments.stalls`, or a person in a debugger. One run uses
+/// the context at a time.
 package struct RunContext: @unchecked Sendable {
   /// The recorder of the logs, files and traffic of one run of real servers; nil if they are not wanted.
   package var recording: ServerRecording?

@@ -30,7 +30,7 @@ struct WorkloadWords {
       "Once the faults have healed, the candidates must elect a leader without help.",
     "schedule-runs": "A periodic job must fire in each period that no fault excuses.",
     "schedule-runs-once": "A job that fires twice in one period has its side effects twice.",
-    "bank": "A transfer keeps the total, so a read with another total has seen a part of one.",
+    "bank": "A transfer keeps the total, so every read must return the same total.",
     "unique-ids": "An ID that is handed out twice identifies nothing.",
     "echo": "Every echo must be answered with its own text.",
     "counter": "A final read must count every acknowledged add, and no add that failed.",

@@ -45,8 +45,8 @@ extension ServerStory {
 
   /// The observations that explain how the fault led to the failure.
   ///
-  /// They are for failed tests and for what has stopped happening, which have no written number to follow by its dye. There
-  /// are none if the recording of the run is incomplete, since an absence then proves nothing.
+  /// They are for failed tests and for what has stopped happening, which have no written number to follow.
+  /// There are none if the recording of the run is incomplete, since an absence then proves nothing.
   var mechanism: [Story.Link] {
     guard run.capture.overflow == nil,
       failure.isLiveness || run.record.outcome.finding?.property == Finding.testProperty

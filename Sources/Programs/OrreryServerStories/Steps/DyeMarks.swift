@@ -7,7 +7,7 @@ import Supervisor
 
 /// The messages and file writes that depend on one written number, found by a twin run in which that number is another.
 ///
-/// While both runs make the same calls at the same times, all bytes that differ come from the number, whatever the format.
+/// While both runs make the same calls at the same times, all bytes that differ come from the number, in any format.
 /// That shows dependence, not containment: a checksum or a balance is marked too.
 struct DyeMarks {
   /// A longer number may take a little longer to send and to write.
@@ -35,6 +35,8 @@ struct DyeMarks {
     }
     marked = Set(differing.filter { act in parting.map { act.moment < $0 } != false }.map(Self.key))
   }
+
+  var isEmpty: Bool { marked.isEmpty }
 
   func has(_ act: Act) -> Bool { marked.contains(Self.key(of: act)) }
 

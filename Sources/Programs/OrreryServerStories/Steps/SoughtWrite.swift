@@ -35,12 +35,13 @@ extension CapturedRun {
     return Dye(from: number, to: (calls.compactMap(\.number).max() ?? number) + 1, in: nil)
   }
 
-  /// The transfer that has most likely broken the total of a read: one of the missing amount, since the last right read.
+  /// The transfer that has most likely broken a read: one of the missing amount, since the last right read.
   private func transfer(behind read: Call, near fault: Moment?) -> Call? {
     let right: Call? = calls.last { $0.total == 0 && $0.ends ?? end < read.begins }
     let open: [Call] = calls.filter {
       $0.amount != nil && $0.begins < read.ends ?? end
         && (!$0.hasSucceeded || right?.begins ?? .boot <= $0.ends ?? end)
+        && traffic(of: $0).contains { $0.received != nil }
     }
     let rank = { (call: Call) -> (Int, Int64) in
       let (turn, last): (Int64, Int64) = ((fault ?? read.begins).time, (call.ends ?? end).time)

@@ -109,7 +109,7 @@ struct StepChoice {
     step.acts.map { "\($0.verb) \(($0.read ?? $0.sent)?.kindOfText ?? "")" }.withoutRepeats.joined()
   }
 
-  /// The servers' steps that read an operation's requests or reply to them, and those that their messages reach meanwhile.
+  /// The servers' steps that read or answer an operation's requests, and those that their messages reach meanwhile.
   private func tree(of call: CapturedRun.Call) -> [Int] {
     let requests: [CapturedMessage] = story.requests(of: call)
     let replies: [Int] = requests.compactMap { $0.reply.flatMap(record.sender) }

@@ -8,8 +8,8 @@ import OrreryCapture
 ///
 /// A *step* is what one node read, and all that it wrote, synced, sent and logged before it next waited. A story is a
 /// list of steps, and `StepWords` alone puts them into words. The rules of `StepChoice` only select, so a bad rule can
-/// make a story long or unhelpful, but not false. A step shows an absence without asserting it: a vote with no sync before
-/// it is plain to see. The threads of a node share its steps, which then show order and not cause.
+/// make a story long or unhelpful, but not false. A step shows an absence without asserting it: a vote with no sync
+/// before it is plain to see. The threads of a node share its steps, which then show order and not cause.
 struct StepRecord {
   struct Step {
     var acts: [Act]
@@ -19,7 +19,7 @@ struct StepRecord {
     var hasOutput: Bool { acts.contains { $0.read == nil } }
   }
 
-  /// A node that has done nothing for longer has waited; that is more than system calls take, and less than a round trip.
+  /// A node that does nothing for longer has waited; system calls take less, and a round trip takes more.
   private static let longestGap: Nanoseconds = .microseconds(50)
 
   let steps: [Step]

@@ -6,8 +6,10 @@ import Terminal
 
 /// The only words for what programs have done: each clause states one act, and what the record says became of it.
 struct StepWords {
-  /// A delay that is stated; healthy messages and syncs are much faster.
+  /// A delay that is stated; healthy messages are much faster.
   private static let notable: Nanoseconds = .milliseconds(50)
+  /// A step goes on after its sync, so the end of a longer one is stated: it dates the acts that follow.
+  private static let notableSync: Nanoseconds = .milliseconds(1)
   /// Binary data of up to this size is shown whole, in groups of four bytes.
   private static let longestWhole: Int = 64
   private static let mostClauses: Int = 10
@@ -144,9 +146,10 @@ struct StepWords {
       case .unsynced, .lost: return isWhole ? "never synced" : nil
       }
     case .sync(_, let end):
-      guard let end else { return isWhole ? "never ends" : nil }
-      return end.kind != .sync
-        ? "fails" : isLate(end.moment) ? "until \(story.time(end.moment))" : nil
+      guard let end else { return isWhole ? "never returns" : nil }
+      guard end.kind == .sync else { return "fails" }
+      let isLong: Bool = end.moment.elapsed(since: act.moment) > Self.notableSync
+      return isLong ? "until \(story.time(end.moment))" : nil
     default: return nil
     }
   }
