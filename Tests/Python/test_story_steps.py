@@ -30,8 +30,8 @@ SCRIPT = [{"at": at, "for": "50ms", "do": kind, "node": "store"}
 # The calls that can be behind each kind of act.
 CALLS = {"read": "read|recv", "send": "write|send", "write": "p?write", "sync": r"\w*sync|p?write",
          "resize": "f?truncate|open", "rename": "rename", "remove": "unlink", "create": "open|creat"}
-# The call log cuts its times to microseconds, and a call takes some time.
-TOLERANCE_NS = 20_000
+# An act has the time of its event, from which a process's clock runs ahead; a story shows tenths of a millisecond.
+TOLERANCE_NS = 100_000
 
 
 def scenario(**options):
@@ -108,8 +108,9 @@ def test_every_row_is_in_the_call_log(found):
 def test_an_act_that_did_not_happen_is_not_in_the_call_log():
     call = (1000, 'write(4, "yes", 3) = 3', b"yes")
     act = {"kind": "send", "ns": 1000, "data": "yes"}
+    changes = {"data": "no"}, {"ns": 999_000}, {"kind": "read"}
     assert is_behind(act, call)
-    assert not any(is_behind({**act, **change}, call) for change in ({"data": "no"}, {"ns": 99_000}, {"kind": "read"}))
+    assert not any(is_behind({**act, **change}, call) for change in changes)
 
 
 def test_the_dye_marks_only_the_record_of_the_lost_element_through_a_binary_format(found):

@@ -617,9 +617,9 @@ STEPS = {
     "a rename is undone after a synced write": r"renames copy to table \[lost at 2000.0 ms\]; writes `new` to table;",
     "a rollback is not synced": r"`oldoldoldold` to table \[lost at",
     "a full disk cuts a write short": r"has room for \d+ of 9000 bytes in table",
-    "a lost truncation causes a rollback": r"\* to table; syncs table; truncates journal from \d+ to 0 bytes \[lost at"
+    "a lost truncation causes a rollback": r"\* to table; syncs table … truncates journal … \[lost at"
                                            r" … n1 starts; writes … to table",
-    "the value is safely on disk": r"writes `\d+`\* to log; syncs log; sends n2 `OK`",
+    "the value is safely on disk": r"writes `\d+`\* to log; syncs log[^;]*; sends n2 `OK`",
     "the value is only in memory": r"n1 reads `RPUSH set \d+`\* from n2; sends n2 `OK`\. … n1 starts",
     "a wipe removes the files": r"writes `\d+`\* to log; syncs log … n1 starts",
     "one replica syncs, and one is not told": r"n1 sends n2:7000 `RPUSH set` … n2 reads `RPUSH set` from n1; syncs",

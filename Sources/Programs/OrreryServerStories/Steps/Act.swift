@@ -108,10 +108,11 @@ struct Act {
     var (all, open, writes): ([(Moment, Kind)], [Int], ArraySlice<CapturedDisk.Write>) = (
       [], [], disk.writes[...]
     )
+    // The kernel finishes the sync of a process that has ended, which is no act of a program.
+    var orphans: [Int] = []
     for operation in disk.operations {
-      // A sync does not outlive its process.
       while downs.first.map({ $0 < operation.moment }) == true {
-        (open, downs) = ([], downs.dropFirst())
+        (orphans, open, downs) = (orphans + open, [], downs.dropFirst())
       }
       switch operation.kind {
       case .beginSync:
@@ -124,6 +125,8 @@ struct Act {
         }
         if let place = open.firstIndex(where: isOwn) {
           all[open.remove(at: place)].1 = ended
+        } else if let place = orphans.firstIndex(where: isOwn) {
+          orphans.remove(at: place)
         } else {
           all.append((operation.moment, ended))
         }
