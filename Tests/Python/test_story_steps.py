@@ -167,3 +167,14 @@ def test_a_story_does_without_a_decoder_that_fails(found):
     lab, seed, _ = found
     text = lab.orrery(f"replay broken.json5@{seed} --allow-scenario", 1, **PATH)
     assert "decoder is left out" in text and "n1 reads <01000000 " in text, text
+
+
+def test_a_secret_that_two_writes_share_is_masked_in_both(lab):
+    lab.write(".env", "DB_PASSWORD=quartz7Lantern9mosaic\n")
+    lab.write("keeper", "#!/bin/sh\nsleep 1; printf 'a quartz7Lan' >> log; printf 'tern9mosaic z' >> log; exit 3\n")
+    settings = json.loads(scenario(programs={"store": {"command": ["./keeper"]}}))
+    lab.write("s.json5", json.dumps({**settings, "faults": {}, "clients": {"command": ["/bin/sleep", "3"]}}))
+    _, steps = bundle_of(lab, "s.json5@1")
+    writes = [act["data"] for step in steps.values() for act in step["acts"] if act["kind"] == "write"]
+    assert writes == ["a " + "*" * 10, "*" * 11 + " z"]
+    assert not re.search("quartz|mosaic", (lab.folder / "bundle.jsonl").read_text())

@@ -108,7 +108,7 @@ extension ServerStory {
       $0.role == .opaque && $0.sent.event > 0
     }
     let bytes: [String] = unknown.map {
-      run.capture.secrets.masking(Array($0.bytes))[...].hexadecimal
+      run.capture.masked($0.bytes).hexadecimal
     }
     for (message, text) in zip(unknown, reruns.decoding(bytes, run.capture) ?? [])
     where !text.isEmpty {

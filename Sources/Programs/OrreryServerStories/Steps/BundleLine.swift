@@ -69,7 +69,7 @@ extension ServerStory {
   }
 
   private func entry(of act: Act, in record: StepRecord, by words: StepWords) -> BundleLine.Act {
-    let bytes: ArraySlice<UInt8> = run.capture.secrets.masking(Array(act.bytes))[...]
+    let bytes: ArraySlice<UInt8> = run.capture.masked(act.bytes)
     let text: String? =
       act.line?.text ?? bytes.text
     let frames: [String] = words.frames(of: act)

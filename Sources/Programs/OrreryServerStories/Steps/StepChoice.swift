@@ -176,7 +176,7 @@ struct StepChoice {
 
   private func isRoutine(_ line: RunCapture.Line, of step: StepRecord.Step) -> Bool {
     !line.isError && repeats[line.shape] ?? 0 > Self.mostStateChanges
-      && step.acts.contains { $0.read.map { !story.run.isServer($0.sender) } == true }
+      && step.acts.contains { $0.peer.map(story.run.isServer) == false }
   }
 
   /// A line that repeats is folded to its first and its last.

@@ -167,7 +167,7 @@ struct StepWords {
   private func quote(_ act: Act, as decoded: String? = nil) -> String {
     let mark: String = isDyed(act) ? "*" : ""
     if let decoded { return "`\(Quotation.fitting(decoded, into: QuoteLength.full))`" + mark }
-    let bytes: ArraySlice<UInt8> = capture.secrets.masking(Array(act.bytes))[...]
+    let bytes: ArraySlice<UInt8> = capture.masked(act.bytes)
     if let text = bytes.text {
       let lines: [Substring] = text.split(whereSeparator: \.isNewline)
       return quote(act, as: "\(PrintableText(lines.joined(separator: " | ")))")
@@ -187,6 +187,14 @@ struct StepWords {
     else { return line.text }
     return (line.text.hasPrefix("[") && !stamp.0.contains("]") ? "[" : "")
       + line.text[stamp.range.upperBound...]
+  }
+}
+
+extension RunCapture {
+  /// A write or a message can begin or end within a secret, and masking knows such a part by an ellipsis beside it.
+  func masked(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+    let dots: [UInt8] = Array("...".utf8)
+    return secrets.masking(dots + bytes + dots).dropFirst(dots.count).dropLast(dots.count)
   }
 }
 
