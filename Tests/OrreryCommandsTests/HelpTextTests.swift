@@ -37,8 +37,8 @@ struct HelpTextTests {
     USAGE
       orrery replay RUN... [--replay SEED] [--log] [--properties] [--record]
              [--expect-digest HEX] [--debug EVENT] [--gdb NODE] [--calls NODE]
-             [--keep] [--follow] [--pcap FILE] [--no-story] [--no-diagram]
-             [--width N]
+             [--keep] [--follow] [--pcap FILE] [--bundle FILE] [--without FAULTS]
+             [--no-story] [--no-diagram] [--width N]
 
     ARGUMENTS
       RUN  SCENARIO@SEED, a finding (F-...), or capsule files and directories.
@@ -60,6 +60,10 @@ struct HelpTextTests {
                            passes.
       --follow             Print the logs of real servers while they run.
       --pcap FILE          Write the traffic of real servers, for Wireshark.
+      --bundle FILE        Write the story of real servers and all their steps as
+                           JSON lines, for scripts.
+      --without FAULTS     Leave these faults out of a run of real servers; its
+                           story gives such commands.
       --no-story           Omit the story of a violation.
       --no-diagram         Omit the space-time diagram.
       --width N            Format the story for N columns.

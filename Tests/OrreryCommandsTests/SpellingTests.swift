@@ -31,7 +31,7 @@ struct SpellingTests {
   }
 
   @Test func `the output file of every verb is --output, or is named after its format`() {
-    let formats = ["results", "write-baseline", "junit", "sarif", "lcov", "svg", "pcap"]
+    let formats = ["results", "write-baseline", "junit", "sarif", "lcov", "svg", "pcap", "bundle"]
     let inputs = ["baseline", "bin", "script"]
     for verb in Self.verbs {
       for option in verb.visibleOptions where ["FILE", "DIR"].contains(option.placeholder) {
