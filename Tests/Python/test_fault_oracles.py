@@ -19,7 +19,10 @@ while True:
             peers.append(listener.accept()[0])
             continue
         try:
-            verb, key, *value = peer.recv(999).split(b"\r\n")[2::2]
+            request = peer.recv(999)
+            while request and request.count(b"\n") <= 2 * int(request[1:2] or 1) and (rest := peer.recv(999)):
+                request += rest
+            verb, key, *value = request.split(b"\r\n")[2::2]
             if verb != b"GET":
                 data[key] = value[0] if value else b"%d" % (int(data.get(key, 0)) + 1)
                 os.write(log, b"%s %s\n" % (key, data[key]))
@@ -38,7 +41,10 @@ def ask(*words):
         try:
             link = link or socket.create_connection((os.environ.get("STORE", "localhost"), 6379), timeout=2)
             link.sendall((f"*{len(words)}\r\n" + "".join(f"${len(word)}\r\n{word}\r\n" for word in words)).encode())
-            return int(link.recv(99)[1:])
+            reply = link.recv(99)
+            while reply and not reply.endswith(b"\n") and (rest := link.recv(99)):
+                reply += rest
+            return int(reply[1:])
         except (OSError, ValueError) as error:
             if MISTAKE != "stuck":
                 link.close() if link else None

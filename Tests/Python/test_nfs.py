@@ -99,6 +99,6 @@ with open("/data/lock", "w") as lock:
     equal(open("/data/f").read(), "mine")
 """, verb="run", code=1, app={"volumes": ["data:/data"]}, store={"exports": {"data": {"lease": "2s"}}},
                   client={"volumes": ["data:/data"]})
-    assert "n1 loses its lock on /data/lock when its NFS lease expires" in story
-    assert "n3 TAKES THE LOCK" in story and "n1 writes 5 bytes to /data/f" in story
-    assert "n3 is told that /data/g is missing, although it exists" in story
+    assert "loses its NFS lock on /data/lock" in story
+    assert "locks /data/lock" in story.split("loses its NFS lock")[1] and "writes `late` to /data/f" in story
+    assert "gets a stale answer about /data/g from its NFS cache" in story
