@@ -151,6 +151,11 @@ def test_a_wrong_list_of_faults_is_refused(found, faults):
     assert "this run has 4 faults" in lab.orrery(f"replay s.json5@{seed} --allow-scenario --without {faults}", 64)
 
 
+def test_a_changed_run_is_not_passed_against_a_digest(found):
+    lab, seed, _ = found
+    assert "unchanged run" in lab.orrery(f"replay s.json5@{seed} --allow-scenario --without 1 --expect-digest 1", 64)
+
+
 def test_a_bundle_replaces_no_other_file(found):
     lab, seed, _ = found
     assert "is not a bundle" in lab.orrery(f"replay s.json5@{seed} --allow-scenario --bundle client.py", 64)

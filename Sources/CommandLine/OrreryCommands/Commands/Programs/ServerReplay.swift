@@ -26,8 +26,9 @@ struct ServerReplay {
     guard file.runsServers else {
       throw Self.failure("--bundle and --without need a scenario of the protocol programs")
     }
-    guard without == nil || !context.arguments.has(.record) else {
-      throw Self.failure("--record keeps only an unchanged run, so it excludes --without")
+    let isCompared: Bool = context.arguments.has(.record) || context.arguments[.expectDigest] != nil
+    guard without == nil || !isCompared else {
+      throw Self.failure("--record and --expect-digest need an unchanged run: drop --without")
     }
     if let bundle { try OutputFile.prepare(bundle) }
   }
