@@ -8,10 +8,8 @@ import Testing
 
 /// The pages of faults explain every kind, and their examples run; Tests/Python/test_reference.py checks the lists.
 @Suite struct FaultDocumentTests {
-  private static let pages = ["faults", "server-faults"]
-
   private func catalogue() throws -> String {
-    try Self.pages.map { try Repository.text("docs/reference/\($0).md") }.joined(separator: "\n")
+    try Repository.text("docs/reference/faults.md")
   }
 
   @Test(arguments: FaultKind.allCases)

@@ -7,9 +7,7 @@ import Text
 
 /// What a reader copies from the manual runs, and every page can be found.
 @Suite struct ManualTests {
-  /// The consensus page compares five systems that have pages of their own.
   private static let systemPages = Repository.files(in: "docs/systems", suffix: ".md")
-    .filter { $0 != "consensus.md" }
 
   @Test(arguments: systemPages)
   func `the scenario on a system's page passes`(page: String) throws {

@@ -61,7 +61,7 @@ import Text
   // The sections `axes`, `interventions` and `capsule` are explained with the commands that use them.
   @Test func `the pages explain every key of the decoder`() throws {
     let text: String = try [
-      "reference/scenarios", "reference/faults", "guides/review", "guides/study", "guides/capsules",
+      "reference/scenarios", "reference/faults", "guides/review", "guides/study", "guides/ci",
     ].map {
       try Repository.text("docs/\($0).md")
     }.joined()

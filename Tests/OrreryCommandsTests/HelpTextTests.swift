@@ -28,11 +28,12 @@ struct HelpTextTests {
   @Test func `the overview has each verb once, under its task`() {
     let names = CommandTable.orrery.commands.map(\.name)
     #expect(Set(names).count == names.count)
-    #expect(HelpText().overview().contains("\nUNDERSTAND A FAILURE\n  explain      Explain"))
+    #expect(HelpText().overview().contains("\nLOOK AT ONE RUN\n  run          Try"))
+    #expect(CommandTable.orrery.commands.prefix(3).map(\.name) == ["fuzz", "replay", "study"])
   }
 
   private static let replayPage = """
-    orrery replay: Replay a run and verify that it is deterministic
+    orrery replay: Repeat a run from its seed, to see its failure or to try a fix
 
     USAGE
       orrery replay RUN... [--replay SEED] [--log] [--properties] [--record]

@@ -115,7 +115,7 @@ import Testing
 
   @Test func `the manual explains each kind`() throws {
     let page = try String(
-      contentsOf: Workbench.repository.appending(path: "docs/reference/verdicts.md"),
+      contentsOf: Workbench.repository.appending(path: "docs/reference/commands.md"),
       encoding: .utf8)
     #expect(Caveat.Kind.allCases.filter { !page.contains("| `\($0.rawValue)` |") } == [])
   }

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 PATH = "/usr/bin:/bin"
-MANUAL = Path(__file__).resolve().parents[2] / "docs/reference/verdicts.md"
+MANUAL = Path(__file__).resolve().parents[2] / "docs/reference/commands.md"
 # The virtual clock hardly moves while a program computes, so these count laps of about 10 ms each.
 LAPS = "import os\nfor lap in range({}):\n    sum(range(500_000)); os.write(2, b'lap\\n')\n"
 BUFFERS = """

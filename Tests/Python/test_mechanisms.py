@@ -1,4 +1,4 @@
-"""The mechanism in a story: what the traffic shows between the fault and a failed test or a hang."""
+"""The steps that lead from the fault to a failed test or a hang."""
 import json
 from pathlib import Path
 
@@ -108,7 +108,7 @@ serve(perform)
 """
 
 
-def mechanism(lab, programs, client, script):
+def steps(lab, programs, client, script):
     lab.write("driver.py", (Path(__file__).parents[2] / "python/orrery_sim/driver.py").read_text())
     for name, source in {**programs, "client": client}.items():
         lab.write(f"{name}.py", source)
@@ -119,8 +119,8 @@ def mechanism(lab, programs, client, script):
         "system": {"protocol": "programs", "roles": dict.fromkeys(programs, 1), "options": {"programs": roles}},
         "clients": {"command": [*PYTHON, "client.py"], "count": 1}}))
     text = lab.orrery("fuzz s.json5 --allow-scenario --seeds 1..20 --max-failures 1 --jobs 1", 1)
-    assert "MECHANISM" in text, text
-    return text.split("MECHANISM")[1].split("WHY THIS IS WRONG")[0]
+    assert "WHAT HAPPENED" in text, text
+    return text.split("WHAT HAPPENED")[1].split("WHY THIS IS WRONG")[0]
 
 
 def fault(kind, node, at="2s", length="1s", **more):
@@ -130,21 +130,19 @@ def fault(kind, node, at="2s", length="1s", **more):
 def test_a_subscription_that_is_not_renewed(lab):
     client = CLIENT + """first = peer
 ask("SUBSCRIBE", "news"), time.sleep(4), insist("GET", "mode"), peer is first or os.read(os.pipe()[0], 1)"""
-    text = mechanism(lab, {"store": STORE}, client, [fault("connection-reset", "store")])
-    assert "n2 never renews its subscription" in text and "`SUBSCRIBE news` for the last time" in text, text
+    text = steps(lab, {"store": STORE}, client, [fault("connection-reset", "store")])
+    assert text.count("sends n1:7000 `SUBSCRIBE news`") == 1 and "has tried to connect 1 time" in text, text
 
 
 def test_a_lock_whose_ticket_was_never_read(lab):
-    text = mechanism(lab, {"store": JUTE + ZOOKEEPER}, JUTE + CONTENDER,
+    text = steps(lab, {"store": JUTE + ZOOKEEPER}, JUTE + CONTENDER,
                      [fault("lost-reply", "store", request="CREATE")])
-    assert "`ticket-0`, which comes from a request of its own whose reply it never read" in text, text
+    assert "`/lock/ticket-0`, a reply that n2 never reads" in text and "`getData /lock/ticket-0 watch`" in text, text
 
 
-@pytest.mark.parametrize("verb, expected", [
-    ("RPUSH", "n3 retries a request, and n2 sends `RPUSH charges 41` twice"),
-    ("CREATE", "n3 retries a request, although n2 has read it, so it arrives twice")])
+@pytest.mark.parametrize("verb", ["RPUSH", "CREATE"])
 @pytest.mark.slow
-def test_the_tries_of_a_test_whose_assertion_names_nothing(lab, verb, expected):
+def test_the_tries_of_a_test_whose_assertion_names_nothing(lab, verb):
     shop = "import time\ntime.sleep(0.5)\n" + CLIENT + STORE.replace(
         "items.append(value)", f'ask("{verb}", "charges", value.decode())')
     client = "import time\ntime.sleep(1)\n" + CLIENT.replace('"store"', '"shop"') + """
@@ -153,8 +151,7 @@ peer = socket.create_connection(("store", 7000))
 assert len(ask("LRANGE", "charges").split()) < 2 and ask("CREATE", "") != "/ticket-2"
 """
     script = [fault("lost-reply", "shop", request="orders"), fault("lost-reply", "shop", "4s", request="news")]
-    text = mechanism(lab, {"store": STORE, "shop": shop}, client, script)
-    assert expected in text, text
+    text = steps(lab, {"store": STORE, "shop": shop}, client, script)
     assert text.count("`RPUSH orders 41` ->") == text.count(f"`{verb} charges 41` ->") == 2, text
 
 

@@ -183,3 +183,43 @@ def test_a_secret_that_two_writes_share_is_masked_in_both(lab):
     writes = [act["data"] for step in steps.values() for act in step["acts"] if act["kind"] == "write"]
     assert writes == ["a " + "*" * 10, "*" * 11 + " z"]
     assert not re.search("quartz|mosaic", (lab.folder / "bundle.jsonl").read_text())
+
+
+# The first of three transfers in a row is credited three times, so neither its amount nor its time gives it away.
+BANK = """import json, socket
+balances, row = [0] * 5, []
+listener = socket.create_server(("", 7000))
+while True:
+    with listener.accept()[0] as peer:
+        request = json.loads(peer.makefile().readline())
+        row = row + [request] if request["type"] == "transfer" else []
+        if row:
+            balances[request["from"]] -= request["amount"]
+            balances[request["to"]] += request["amount"]
+        if len(row) == 3 and not sum(balances):
+            balances[row[0]["to"]] += 2 * row[0]["amount"]
+            print("broken: amount %(amount)d, from %(from)d, to %(to)d" % row[0], flush=True)
+        peer.sendall(json.dumps(balances).encode() + b"\\n")
+"""
+TELLER = """import json, socket
+from driver import serve
+def perform(request):
+    with socket.create_connection(("store", 7000)) as peer:
+        peer.sendall(json.dumps(request).encode() + b"\\n")
+        balances = json.loads(peer.makefile().readline())
+        return {"balances": balances} if request["type"] == "read" else None
+serve(perform)
+"""
+
+
+@pytest.mark.parametrize("seed", [1, 2])
+def test_the_transfer_that_breaks_a_total_is_found_by_its_dye(lab, seed):
+    files = {"driver.py": (ROOT / "python/orrery_sim/driver.py").read_text(), "client.py": TELLER, "bank.py": BANK}
+    for name, text in files.items():
+        lab.write(name, text)
+    settings = json.loads(scenario(programs={"store": {"command": [*PYTHON, "bank.py"], "ready": {"port": 7000}}}))
+    settings["clients"].update(workload="bank", rate=40)
+    lab.write("s.json5", json.dumps({**settings, "faults": {}}))
+    text = lab.orrery(f"replay s.json5@{seed} --allow-scenario", 1, **PATH)
+    broken, amount = re.search(r"logs: broken: (amount (\d), from \d, to \d)", text).groups()
+    assert f"invokes transfer ({broken})" in text and f"The wrong total is then {2 * int(amount) + 2}." in text, text

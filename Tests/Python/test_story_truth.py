@@ -540,44 +540,12 @@ consumers("a consumer is replaced while it is paused",
 # Each row has words of a sentence, the run in which it is true, and the near misses. With None for that run, the words
 # are only looked up in the source.
 CLAIMS = [
-    # ApplicationConduct
-    ("its write has taken effect", "app repeats a write", "app repeats a write that never arrived",
-     "app repeats a write that was refused", "app repeats a write that a crash cut short"),
-    ("answers without an error, although", "app swallows the error", "app reports the error",
-     "app repeats a write that never arrived", "app repeats a write at another replica",
-     "app names the error in a good reply"),
-    ("again after that connection has ended", "app reports the error", "app reconnects, and reports the error"),
-    # ClientConduct
-    ("never renews its subscription", "client reconnects", "client subscribes again"),
-    ("runs, but the last connections to its port", "store stops listening", "store is down for a while"),
-    ("never tries to connect again", "client gives up", "client reconnects", "store is down for a while"),
-    (" in vain", "store is down for a while", "connections are accepted, but not answered"),
-    ("without a successful reply", "connections are accepted, but not answered", "client reconnects"),
-    ("and never after", "store is down for a while", "client reconnects"),
-    ("is ready in the end", "store is down for a while", "store is down for good"),
-    ("it stays open", "client gives up on a slow store", "client gives up"),
-    ("though it was dropped", "client gives up on a dropped connection", "client gives up on a slow store"),
-    ("no single fault makes it", "each fault leaks a socket", "one fault ends the service"),
-    ("keeps repeating", "driver polls for ever", "driver polls twice", "driver polls five times"),
-    ("the last distinct requests of", "client gives up", "client hangs before any request"),
-    # ConsumerConduct
-    ("commits its offset before it has stored", "a consumer commits first", "a consumer commits last",
-     "a consumer is killed before its work"),
-    ("The write is not idempotent", "a consumer commits last", "a consumer is killed before its work",
-     "a consumer is replaced while it is paused"),
-    ("is a zombie", "a consumer is replaced while it is paused", "a consumer commits last"),
-    # Contention
-    (", which comes from ", "client waits for the holder", "client sets no watch",
-     "client is told that the lock is free"),
-    ("a request of its own", "client waits for its own orphan", "client waits for the holder"),
-    ("whose reply it never read", "client waits for its own orphan", "client waits for the holder"),
-    ("That is a cycle", "client and holder wait for each other", "client waits for the holder"),
-    # RequestMishaps
-    ("retries a request, and ", "shop charges for each try", "shop charges once"),
-    ("so it arrives twice", "a retry follows its request", "app repeats a write that never arrived"),
-    ("has read the commit of the first", "client repeats a transaction", "client goes on with another transaction"),
-    ("retries a request, although", "a retry follows its request", "client goes on with another transaction"),
     # ServerStory+Failure
+    ("has not tried to connect", "client gives up", "client reconnects", "store is down for a while"),
+    ("Since F1, n2 has not", "app reports the error", "app reconnects, and reports the error"),
+    (" in vain", "store is down for a while", "connections are accepted, but not answered"),
+    ("In this run, n2 has tried to connect", "each fault leaks a socket", "one fault ends the service"),
+    ("and gets ECONNREFUSED (", "store stops listening", "client reconnects"),
     ("its last success before the failure", "driver hangs", "driver retries what never arrived"),
     (", which hangs", "driver hangs", "driver fails without asking"),
     ("fails this and all its", "driver fails without asking", "driver reconnects after a timeout"),
@@ -628,6 +596,20 @@ STEPS = {
     "driver retries without the value": r"n1 reads `RPUSH set \d+`\* … \[never read\] … n1 reads `RPUSH set \"\"`",
     "driver connects again, and forgets the value": r"n1 reads `RPUSH set \"\"` from n2",
     "a request arrives after its retry": r"`RPUSH set 1` -> `OK`, a reply that n2 never reads … `RPUSH set 1` -> `OK`",
+    "app repeats a write": r"`RPUSH charges 41` -> `OK`, a reply that n2 never reads in \w+ \(app.py:\d+\)"
+                           r" … `RPUSH charges 41` -> `OK` in answer \(app.py",
+    "app swallows the error": r"`RPUSH orders 41` -> `DONE` … n2 uses its connection to n1:7000, and gets ECONNRESET",
+    "client reconnects": r"`SUBSCRIBE news` -> `OK` … ECONNRESET … `GET mode` … has tried to connect 1 time",
+    "driver polls for ever": r"invokes add \d+, which hangs … n2 sends n1:7000 `GET mode` -> `OK` in perform",
+    "a consumer commits first": r"n3 sends n1:7000 `Fetch` … n3 sends n1:7000 `OffsetCommit` … F1 crashes n3",
+    "a consumer commits last": r"`RPUSH ledger pay-4f2a` … F1 crashes n3 … `Fetch` … `RPUSH ledger pay-4f2a`",
+    "a consumer is replaced while it is paused": r"F1 pauses n3 … n4 sends n1:7000 `SyncGroup` … n4 sends n1:7000 `Fetch`"
+                                                 r" … n3 sends n2:7000 `RPUSH ledger … n4 sends n2:7000 `RPUSH ledger",
+    "client waits for the holder": r"n2 sends … -> `/lock/ticket-0` … n3 sends n1:7000 `getData /lock/ticket-0 watch`",
+    "client waits for its own orphan": r"`/lock/ticket-1`, a reply that n3 never reads … `getData /lock/ticket-1 watch`",
+    "client and holder wait for each other": r"n3 sends … `getData /lock/ticket-0 … n2 sends … `getData /lock/ticket-2",
+    "shop charges for each try": r"`RPUSH charges 41` -> `OK` … F1, lost-reply … `RPUSH charges 41` -> `OK`",
+    "client repeats a transaction": r"`RPUSH transfers id-1` … `EXEC … never reads … `RPUSH transfers id-2` … `EXEC",
     "a crash loses a job": r"sends n2 `job-3` … F1 crashes n2",
     "a job runs twice": r"reads `RPUSH jobs job-4` … \[never read\] … reads `RPUSH jobs job-4`",
     "a holder writes after its lease": r"n1 loses its NFS lock on /data/lock … n1 … writes `late` to /data/f",
@@ -659,8 +641,7 @@ def told(found):
 
 
 def prose(story):
-    links = [entry for link in story.get("mechanism", []) for entry in (link, *link["events"])]
-    entries = [story.get("cause", {"text": ""}), *story["happened"], *links]
+    entries = [story.get("cause", {"text": ""}), *story["happened"]]
     return "\n".join([story["headline"], *(entry["text"] for entry in entries), *story["why"]])
 
 
@@ -703,16 +684,6 @@ def sources(pattern):
 def test_a_sentence_without_a_true_run_is_in_the_source():
     text = "".join(sources("**/*.swift"))
     assert [words for words, run, *_ in CLAIMS if not run and words not in text] == []
-
-
-def test_every_mechanism_has_a_row():
-    # These only join clauses that have rows of their own.
-    joining = ["chain.joined", "(tries)", "(action) ", "clauses.joined", "link(rest)", "(which)"]
-    known = [words for words, *_ in CLAIMS] + joining
-    links = [call for text in sources("Mechanism/*.swift")
-             for call in re.findall(r"(?s)(?<!func )\blink\((?:rest\)|.*?(?:events:|\n\n|\}\n))", text)]
-    assert len(links) > 10
-    assert [text for text in links if not any(words in text for words in known)] == []
 
 
 @pytest.mark.parametrize("run", ["store listens again", "a fault refuses connections"])

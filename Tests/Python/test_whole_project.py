@@ -171,19 +171,17 @@ def test_strict_makes_errors_failures(shop):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("mistake, label, cause, mechanism", [
+@pytest.mark.parametrize("mistake, label, cause, step", [
     ("retry", "wrong", "at store", "ADD"),
-    ("swallow", "wrong", "at store", "answers without an error"),
-    ("stuck", "fails", "at store", "never connects to n1 again")])
-def test_a_mistake_is_found_with_its_fault_and_its_story(shop, mistake, label, cause, mechanism):
+    ("swallow", "wrong", "at store", "gets ECONNRESET|never reads"),
+    ("stuck", "fails", "at store", "n2 has not tried to connect")])
+def test_a_mistake_is_found_with_its_fault_and_its_story(shop, mistake, label, cause, step):
     output = run(shop, f"{FAULTS} --seed 1 --runs 4", 1, MISTAKE=mistake)
     assert re.search(rf"job\) {label} test_", output) and re.search(rf"cause: [a-z-]+ {cause}", output)
     assert ("after the heal" in output) == (mistake == "stuck")
     replay = re.search(r"orrery (test --with .*?--as F-\S+-f\w{6} .*?-m unittest)", output)[1]
     story = shop.orrery(replay, 1, TESTS="6", MISTAKE=mistake)
-    assert mechanism in story and "is needed, and enough" in story
-    others = {"answers without an error", "never connects to n1 again", "receives it twice"} - {mechanism}
-    assert not any(sentence in story for sentence in others)
+    assert re.search(step, story) and "is needed, and enough" in story
     if mistake == "stuck":
         assert re.search(r"n2 logs: the store is unwell \(\d+ times", story)
     record = shop.report(shop.orrery(replay.replace(" -- ", " --json -- "), 1, TESTS="6", MISTAKE=mistake))

@@ -22,7 +22,7 @@ struct VariableGroup {
 
       No variable changes the run of a built-in system. Real programs inherit some of your variables, and those
       can change a run and its verdict. Servers and Maelstrom nodes get [the variables of language \
-      runtimes](maelstrom.md#what-a-node-sees),
+      runtimes](../guides/any-language.md#what-a-node-sees),
       such as `JAVA_HOME`. A test command that you give to `orrery test` gets all of your variables, with
       [a few exceptions](test-programs.md#the-workspace) such as `USER` and `ORRERY_*`. So do the clients of a scenario
       that sets `clients.workspace`, the folder of yours in which they start. A Compose file can refer to any variable.
@@ -49,7 +49,7 @@ struct VariableGroup {
       ),
       (
         "ORRERY_IMAGE_MIB",
-        "The size in MiB to which one [container image](images.md) may unpack, 16,384 by default. "
+        "The size in MiB to which one [container image](test-services.md#images) may unpack, 16,384 by default. "
           + "The cache of unpacked images has no limit; to free its space, remove `~/.cache/orrery/images`."
       ),
       (
@@ -75,7 +75,7 @@ struct VariableGroup {
       ),
       (
         "SOURCE_DATE_EPOCH",
-        "The Unix time that counts as now when Orrery writes [a date](node-machine.md#the-date) into a scenario."
+        "The Unix time that counts as now when Orrery writes [a date](nodes.md#the-date) into a scenario."
       ),
       ("CI", "If set, `fuzz` repeats every 100th run in another process to check determinism."),
       ("GITHUB_ACTIONS", "If `true`, a campaign prints annotations and writes a job summary."),
@@ -135,7 +135,7 @@ struct VariableGroup {
     heading: "Set for nodes",
     introduction:
       "[Real servers and their clients](programs.md) find these in their environment, beside "
-      + "[`HOME`, `PATH` and other standard variables](node-machine.md#what-a-node-sees-of-your-shell). "
+      + "[`HOME`, `PATH` and other standard variables](nodes.md#what-a-node-sees-of-your-shell). "
       + "You may set only `ORRERY_HOOKS`.",
     variables: [
       ("ORRERY_NODE", "The node's host name, such as `n2`."),
@@ -148,14 +148,17 @@ struct VariableGroup {
       ),
       (
         "ORRERY_SPARES_<ROLE>",
-        "The role's [spare nodes](adversarial.md#members), which do not start with the cluster "
+        "The role's [spare nodes](presets.md#members), which do not start with the cluster "
           + "and can join it later. It is set only for a role that has the key `members`."
       ),
       ("ORRERY_FOLDER", "The path of the scenario's folder, which is read-only."),
       ("ORRERY_SERVER", "For a client, the host name of the server that it is to use."),
       ("ORRERY_WORKSPACE", "For a client with a `workspace`, the path of that folder."),
       ("ORRERY_HISTORY", "For a client, the file to which it may write [a history](histories.md)."),
-      ("ORRERY_CONTROL", "For a test program, the URL by which it [steers the run](control.md)."),
+      (
+        "ORRERY_CONTROL",
+        "For a test program, the URL by which it [steers the run](test-programs.md#the-control-interface)."
+      ),
       (
         "ORRERY_SEED",
         "For a test program, the seed of the run, such as `0x2a`. The exception is the [focused "
@@ -164,32 +167,32 @@ struct VariableGroup {
       ),
       (
         "ORRERY_JOBS",
-        "In the workload [`jobs`](service-workloads.md#jobs), the file to which workers report."
+        "In the workload [`jobs`](workloads.md#jobs), the file to which workers report."
       ),
       (
         "ORRERY_EVENTS",
-        "In [elections and schedules](service-workloads.md#elections-and-schedules), "
+        "In [elections and schedules](workloads.md#elections-and-schedules), "
           + "the file to which nodes report events."
       ),
       (
         "ORRERY_MEMBER",
-        "In a command that [adds or removes a member](adversarial.md#operator-actions), the host name of that member."
+        "In a command that [adds or removes a member](presets.md#operator-actions), the host name of that member."
       ),
       (
         "ORRERY_PROMOTED",
-        "When the fault `name-move` points [a host name](server-faults.md#host-names) at another "
+        "When the fault `name-move` points [a host name](faults.md#host-names) at another "
           + "node, as in a failover, the name's `promote` and `demote` commands find that node here."
       ),
       ("ANTITHESIS_OUTPUT_DIR", "The folder in which the Antithesis SDKs write their assertions."),
       ("ANTITHESIS_SDK_LOCAL_OUTPUT", "The file to which the Antithesis SDKs write assertions."),
       (
         "ORRERY_IN_SUITE",
-        "Set while a test runner with [a hook](test-runners.md#hooks) runs. If one of its tests "
+        "Set while a test runner with [a hook](variations.md#hooks) runs. If one of its tests "
           + "starts another runner, Orrery neither follows nor reorders that runner's tests."
       ),
       (
         "ORRERY_HOOKS",
-        "0 in a program's `env` omits [the preemption hooks](../guides/races.md#python-and-java) for Python and Java, "
+        "0 in a program's `env` omits [the preemption hooks](../guides/flaky-tests.md#python-and-java) for Python and Java, "
           + "and those of test runners."
       ),
     ])

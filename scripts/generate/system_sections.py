@@ -122,7 +122,7 @@ def settings(name: str, keys_of: Callable[[str], dict[str, list[Node]]], old: st
         if own:
             yield keys_table(f"key of `{section}`", own, old)
     if not base or base.section != "clients":
-        yield "Clients also have [a rate, a backoff and a retry budget](../guides/overload.md#clients)."
+        yield "Clients also have [a rate, a backoff and a retry budget](../guides/data-loss.md#clients)."
     if parts:
         links = ", ".join(f"{' and '.join(f'`{section}`' for section in part.sections)} for "
                           f"[{part.title}]({part.link})" for part in parts)

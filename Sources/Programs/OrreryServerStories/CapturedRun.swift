@@ -88,8 +88,9 @@ struct CapturedRun {
 
   var events: ChunkedLog<TraceEvent> { record.recorder.events }
   var end: Moment { events.last?.end ?? .boot }
-  /// Whether the finding is that a value or a job took effect twice.
-  var isAboutDuplicate: Bool { record.outcome.finding?.subject?.anomaly == "duplicated" }
+
+  /// Whether the run has only one node, which then needs no name.
+  var isAlone: Bool { record.world.cluster.nodeCount == 1 }
 
   func isServer(_ node: Int) -> Bool { node < record.world.cluster.serverCount }
 

@@ -55,13 +55,6 @@ struct ConsumedRecord {
       return Write(request: request, delivery: delivery, completion: run.completion(of: request))
     }
   }
-
-  /// The consumer that fetched it first, and the time from then until it was stored for the last time.
-  func exposure(until end: Moment) -> (node: Int, period: ClosedRange<Instant>) {
-    let first: CapturedMessage = deliveries[0]
-    let last: Moment = effectiveWrites.last?.moment ?? end
-    return (first.recipient, first.sent.instant...max(first.sent, last).instant)
-  }
 }
 
 extension ArraySlice<UInt8> {

@@ -65,15 +65,6 @@ struct Impact {
       && (nodes.contains(flow.key.client) || kind != .dnsFailure && nodes.contains(flow.key.server))
   }
 
-  /// Whether the fault affected a node, either directly or through one of the node's connections.
-  func meets(_ node: Int, in run: CapturedRun) -> Bool {
-    if !isOfConnections, nodes.contains(node) { return true }
-    return run.capture.flows.contains { flow in
-      (flow.key.client == node || flow.key.server == node && (isOfConnections || nodes.isEmpty))
-        && bears(on: flow) && run.life(of: flow).overlaps(period)
-    }
-  }
-
   /// All faults of a run with their recorded effects, ordered by when each first took effect, or else began.
   static func all(in run: CapturedRun, of faults: StoryFaults) -> [Impact] {
     let beginnings: [TraceEvent] = run.events.filter { $0.kind == .faultBegins && $0.entry != nil }

@@ -30,8 +30,6 @@ enum Quotation {
 enum QuoteLength {
   /// The length for a timeline entry that is about nothing but one request and its reply.
   static let full: Int = 90
-  /// The length for one of several requests and replies that are listed as evidence below an observation.
-  static let listed: Int = 70
   /// The length for a message within a sentence that goes on to say what became of it.
   static let inSentence: Int = 60
   /// The length for a request that only introduces its quoted reply.

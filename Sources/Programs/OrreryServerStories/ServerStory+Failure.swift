@@ -37,6 +37,21 @@ extension ServerStory {
     return own ?? (calls.isEmpty && !(failure.isLiveness && !named.isEmpty) ? nearest : nil)
   }
 
+  /// The first request or connection of an application that the deciding fault has made fail; nil if there is none.
+  var struckExchange: FailedExchange? {
+    guard let impact = named.first, impact.moment <= end else { return nil }
+    let earlier: [Impact] = earlier
+    for node in run.applications + [failure.test?.node ?? testNode].compactMap(\.self) {
+      let own: [FailedExchange] = FailedExchange.all(
+        of: node, in: run, within: impact.moment.instant...end.instant)
+      let struck: FailedExchange? = own.prefix(Self.mostTracedExchanges).first {
+        run.isCall($0.flow) && !$0.hasGoodReply && $0.culprit(among: earlier)?.entry == impact.entry
+      }
+      if let struck { return struck }
+    }
+    return nil
+  }
+
   /// The requests and connections that went wrong: the main one, that which the fault has struck, and the deepest.
   private var tellingExchanges: [FailedExchange] {
     [mainFailedExchange, struckExchange, failure.exchangesBehind.first].compactMap(\.self)
@@ -88,7 +103,57 @@ extension ServerStory {
     if let call = failure.hungCall {
       steps.append((call.begins, "\(NodeID(call.node)) invokes \(call.request), which hangs"))
     }
-    return steps + testSteps + laterFailures
+    return steps + testSteps + laterFailures + connectionCount + refusals
+  }
+
+  /// One timeline entry that counts the connections which a failing node has opened since the deciding fault.
+  ///
+  /// Connecting is no act of a step, so nothing else would show that a client has stopped trying.
+  private var connectionCount: [Step] {
+    let isLeak: Bool = run.record.outcome.finding?.property == "no-leak"
+    let struck: FailedExchange? = calls.isEmpty ? struckExchange : nil
+    guard run.capture.overflow == nil, let fault = named.first,
+      let node = failure.isLiveness || isLeak ? failure.nodes.first : struck?.flow.key.client,
+      failure.isLiveness || isLeak
+        || struck?.flow.history.end != nil && node != failure.test?.node ?? testNode
+    else { return [] }
+    let last: Moment = failure.waits.first?.survey.moment ?? end
+    let all: [CapturedFlow] = run.capture.flows.filter {
+      $0.key.client == node && $0.key.token != nil && $0.history.opened < last
+    }
+    guard !all.isEmpty, fault.moment < last else { return [] }
+    let new: [CapturedFlow] = all.filter { isLeak || fault.moment < $0.history.opened }
+    let vain: Int = new.count { !$0.history.isEstablished }
+    let tries: String =
+      new.last.map {
+        "has tried to connect \(StoryWords.count(new.count, noun: "time"))"
+          + (vain == 0 ? "" : ", \(vain) in vain") + ", last at \(time($0.history.opened))"
+      } ?? "has not tried to connect"
+    return [
+      (
+        last,
+        "\(isLeak ? "in this run" : "since \(name(of: fault) ?? "the fault")"), \(NodeID(node)) \(tries)"
+      )
+    ]
+  }
+
+  /// For each port of a stalled server, one timeline entry if the last connections to it have failed.
+  private var refusals: [Step] {
+    guard failure.isLiveness else { return [] }
+    let flows: [CapturedFlow] = run.capture.flows.filter {
+      failure.nodes.contains($0.key.server) && $0.key.token != nil && $0.history.opened < end
+    }
+    return flows.grouped { [$0.key.server, Int($0.key.ports[1])] }.compactMap { all in
+      let last: [CapturedFlow] = all.reversed().prefix { !$0.history.isEstablished }
+      guard let exchange = last.first.flatMap({ FailedExchange(of: $0, in: run) }) else {
+        return nil
+      }
+      let alike: [Moment] = last.filter {
+        $0.key.client == exchange.flow.key.client
+          && $0.history.end?.error == exchange.flow.history.end?.error
+      }.map(\.history.opened)
+      return (exchange.moment, exchange.words(to: QuoteLength.full) + repeats(alike))
+    }
   }
 
   /// The timeline entry for when a failed test began and ended.
@@ -102,7 +167,7 @@ extension ServerStory {
     return [
       (
         span.upperBound,
-        "The test `\(test.name)`, which began on \(NodeID(node)) no earlier than "
+        "The test `\(test.name)`, which began\(run.isAlone ? "" : " on \(NodeID(node))") no earlier than "
           + "\(time(span.lowerBound)), \(ending)"
       )
     ]
@@ -212,13 +277,19 @@ extension ServerStory {
     return [
       (
         last.sent,
-        "\(words(for: last)). That is the last of \(count) such requests; it never sends another"
+        "\(NodeID(node)) sends \(last.address) \(last.exchange(to: QuoteLength.full)). "
+          + "That is the last of \(count) such requests; it never sends another"
       )
     ]
   }
 }
 
 extension FailedExchange {
+  /// Whether the sender got its answer all the same, late or just before the connection broke.
+  fileprivate var hasGoodReply: Bool {
+    request?.reply.map { $0.received != nil && !$0.isError } == true
+  }
+
   /// The description of the failed request without numbers, which all retries of the request share.
   fileprivate var shape: String { Highlights.template(of: words(to: QuoteLength.brief)) }
 }

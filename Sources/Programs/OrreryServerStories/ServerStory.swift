@@ -3,6 +3,7 @@ import Checking
 import Determinism
 import Exploration
 import Histories
+import OrreryBase
 import OrreryCapture
 import ProtocolKit
 import Reporting
@@ -25,8 +26,10 @@ struct ServerStory {
   static let mostTracedExchanges: Int = 32
   /// How many of an operation's last requests are followed.
   private static let mostRequests: Int = 8
-  /// The most steps of programs in a timeline, which keeps it to a few screens; a bundle has all.
-  private static let mostSteps: Int = 24
+  /// The most steps of programs that a terminal shows, which keeps them to a few screens.
+  private static let mostShownSteps: Int = 24
+  /// The most steps of programs on a page and in JSON; a bundle has all.
+  private static let mostSteps: Int = 400
   private static let mostLeaderChanges: Int = 6
   /// How long before its first operation or fault a story begins, for what was under way then.
   private static let leadIn: Nanoseconds = .milliseconds(50)
@@ -130,7 +133,10 @@ struct ServerStory {
   func timeline(of record: StepRecord, chosenBy choice: StepChoice) -> (
     steps: [Story.Step], omitted: Int
   ) {
-    let (ranked, words): ([Int], StepWords) = (choice.ranked, StepWords(of: record, in: self))
+    let words: StepWords = StepWords(of: record, in: self)
+    let key: [Int] = choice.key(by: words)
+    let ranked: [Int] = (key + choice.ranked).withoutRepeats
+    let minor: Set<Int> = Set(ranked.dropFirst(Self.mostShownSteps))
     let ofPrograms: [(entry: Step, place: Int?)] = ranked.prefix(Self.mostSteps).map {
       ((record.steps[$0].moment, words.sentence(for: record.steps[$0])), $0)
     }
@@ -139,11 +145,12 @@ struct ServerStory {
     let steps: [Story.Step] = all.filter { $0.entry.moment.event > 0 }.sorted {
       $0.entry.moment < $1.entry.moment
     }
-    .map { entry, place in
+    .map { entry, place -> Story.Step in
       Story.Step(
         ns: UInt64(entry.moment.time), event: UInt64(entry.moment.event),
         text: StoryWords.sentence(entry.text),
-        step: place)
+        step: place,
+        weight: place.flatMap { key.contains($0) ? .key : minor.contains($0) ? .minor : nil })
     }
     return (steps, ranked.count - ofPrograms.count)
   }
@@ -164,11 +171,6 @@ struct ServerStory {
     return steps
       + [call.ends.map { ($0, "\(node) completes \(call.request) -> \(call.answer)") }].compactMap(
         \.self)
-  }
-
-  /// A request and its reply as a clause.
-  func words(for request: CapturedMessage) -> String {
-    "\(NodeID(request.sender)) sends \(request.address) \(request.exchange(to: QuoteLength.full))"
   }
 
   /// Who leads each role when the reported period begins, and each change within it.
@@ -205,6 +207,7 @@ struct ServerStory {
       return
         "A * marks bytes that differ in a rerun with \(marks.dye.other) for \(what); "
         + "both runs make the same calls \(reach)."
+        + (marks.otherTotal.map { " The wrong total is then \($0)." } ?? "")
     }
     let rest: String =
       "Not shown: \(StoryWords.count(unshown, noun: "further step")) that replay --bundle marks."

@@ -16,8 +16,12 @@ struct StallVerdict {
   /// The stalls that the report describes, in order of time, as they occurred in the last failing rerun.
   private let named: [CapturedStall]
 
+  /// Whether the run has only one node, which then needs no name.
+  private let isAlone: Bool
+
   /// Minimises a run's thread stalls by reruns; returns nil if no rerun was made, so that there is nothing to say.
-  init?(of stalls: [CapturedStall], by rerun: StoryReruns.StallRerun) {
+  init?(of run: CapturedRun, by rerun: StoryReruns.StallRerun) {
+    let stalls: [CapturedStall] = run.capture.stalls
     // Long stalls matter most often, so the short ones are left out first.
     let byLength = { (some: [CapturedStall]) in some.sorted { $0.length < $1.length } }
     var met: [CapturedStall] = byLength(stalls)
@@ -36,7 +40,7 @@ struct StallVerdict {
         return .init(isEnough: answer.showsFailure)
       })
     guard check.runs > 0 else { return nil }
-    all = stalls
+    (all, isAlone) = (stalls, run.isAlone)
     named = met.suffix(Self.mostNamed).sorted { $0.moment < $1.moment }
   }
 
@@ -45,7 +49,7 @@ struct StallVerdict {
     var cause: Story.Cause =
       faults ?? Story.Cause(fault: nil, is_needed: false, reruns: 0, text: "")
     cause.reruns += check.runs
-    cause.stalls = named.map(\.words)
+    cause.stalls = named.map { $0.words(isAlone: isAlone) }
     if cause.fault == nil { cause.is_needed = check.isNeeded }
     cause.text += (cause.text.isEmpty ? "" : " ") + verdict(besideFault: cause.fault != nil)
     return cause
@@ -57,7 +61,8 @@ struct StallVerdict {
     let stalls: [Story.Step] = all.filter { stall in named.contains { $0.key == stall.key } }.map {
       Story.Step(
         ns: $0.moment.instant.nanosecondsSinceStart, event: UInt64($0.moment.event),
-        text: "\(NodeID($0.node)): \($0.actor) is held \($0.place()).")
+        text: StoryWords.sentence(
+          "\(isAlone ? "" : "\(NodeID($0.node)): ")\($0.actor) is held \($0.place())"))
     }
     // The sort is stable.
     return (stalls + steps).sorted { $0.event < $1.event }
@@ -67,12 +72,12 @@ struct StallVerdict {
     let kept: [UInt64] = check.kept
     let total: String = StoryWords.count(all.count, noun: "stall")
     guard !kept.isEmpty else { return "The violation shows without the \(total) of threads too." }
-    let list: String = named.map(\.words).joined(separator: "; ")
+    let list: String = named.map { $0.words(isAlone: isAlone) }.joined(separator: "; ")
     guard check.isMinimal else {
       let without: String =
         check.needsAny ? ", and not without any" : "; the rerun without any was undecided"
       return
-        "The violation shows with \(kept.count) of the \(total) of threads\(without). Suspected: \(list)."
+        "The violation shows with \(kept.count) of the \(total) of threads\(without). Among them: \(list)."
     }
     let more: String = kept.count > named.count ? "; and \(kept.count - named.count) more" : ""
     let others: Int = all.count - kept.count
@@ -85,7 +90,7 @@ struct StallVerdict {
 
 extension CapturedStall {
   /// A clause that says which thread was stalled where and for how long, and what other threads ran meanwhile.
-  fileprivate var words: String {
+  fileprivate func words(isAlone: Bool) -> String {
     let microsecond: Int64 = Nanoseconds.microseconds(1).count
     let millisecond: Int64 = Nanoseconds.milliseconds(1).count
     let time: String =
@@ -93,7 +98,7 @@ extension CapturedStall {
     let others: [String] = rivals.grouped(by: \.actor).map {
       "\($0[0].actor) ran \(Sentence.list($0.map { "`\($0.function)`" }))"
     }
-    return "\(actor) of \(NodeID(node)) was held for \(time) \(place())"
+    return "\(actor)\(isAlone ? "" : " of \(NodeID(node))") was held for \(time) \(place())"
       + (others.isEmpty ? "" : ", while \(others.joined(separator: ", and "))")
   }
 }

@@ -32,7 +32,7 @@ package struct ServerReport: Sendable {
     // Any stall shifts where the faults strike, so beside a fault it would often seem to be needed.
     let stalls: StallVerdict? =
       budget.isThorough || servers.named.isEmpty
-      ? StallVerdict(of: servers.run.capture.stalls, by: reruns.allowingStalls(servers.omitted))
+      ? StallVerdict(of: servers.run, by: reruns.allowingStalls(servers.omitted))
       : nil
     let teller: StoryTeller = StoryTeller(scope, ablation: ablation, traced: servers.tracedFaults)
     let diagram: Diagram = servers.labelling(teller.diagram)
@@ -53,7 +53,7 @@ package struct ServerReport: Sendable {
       needed: teller.needed,
       faults: teller.faultLines, diagram: diagram, is_cut: teller.isCut, roles: teller.roles,
       cycle: teller.cycle, cause: stalls?.adding(to: cause(servers)) ?? cause(servers),
-      mechanism: teller.outageCycle.map { servers.mechanism + $0 } ?? servers.mechanism)
+      mechanism: teller.outageCycle)
   }
 }
 
@@ -79,12 +79,9 @@ extension ServerStory {
     let blamed: [Int] = impacts.reversed().map(\.entry).filter {
       needed.contains($0) || $0 == trials?.deciding
     }
-    if let write = run.soughtWrite(near: impacts.first { $0.entry == blamed.first }?.moment) {
-      include(write)
-      if let dye = run.dye(of: write), let twin = reruns.dyeing(omitted, dye) {
-        marks = DyeMarks(of: dye, in: run, beside: twin)
-      }
-    }
+    let writes: [CapturedRun.Call] = run.soughtWrites(
+      near: impacts.first { $0.entry == blamed.first }?.moment)
+    follow(oneOf: writes, by: reruns)
     nameFaults(blaming: blamed)
     decode(by: reruns)
     return { story in
@@ -100,6 +97,22 @@ extension ServerStory {
         separator: " ")
       return cause
     }
+  }
+
+  /// Dyes the first write; of several transfers, the first whose amount changes the wrong total.
+  private mutating func follow(oneOf writes: [CapturedRun.Call], by reruns: StoryReruns) {
+    var chosen: (write: CapturedRun.Call, marks: DyeMarks?)? = writes.first.map { ($0, nil) }
+    for write in writes {
+      guard let dye = run.dye(of: write), let (record, twin) = reruns.dyeing(omitted, dye) else {
+        break
+      }
+      var marks: DyeMarks = DyeMarks(of: dye, in: run, beside: twin)
+      marks.otherTotal = run.changedTotal(in: record, partingAt: marks.parting)
+      if chosen?.marks == nil || marks.otherTotal != nil { chosen = (write, marks) }
+      if marks.otherTotal != nil { break }
+    }
+    if let chosen { include(chosen.write) }
+    marks = chosen?.marks
   }
 
   private mutating func decode(by reruns: StoryReruns) {

@@ -21,7 +21,7 @@ package struct StoryReruns {
   /// Records the failing run without some faults, with the same finding as its first; nil if that does not show.
   package var recording: (_ omitted: [Int]) -> (RunRecord, RunCapture)? = { _ in nil }
   /// Records the failing run without some faults and with another number in one write, whatever its verdict.
-  package var dyeing: (_ omitted: [Int], Dye) -> RunCapture? = { _, _ in nil }
+  package var dyeing: (_ omitted: [Int], Dye) -> (RunRecord, RunCapture)? = { _, _ in nil }
   /// The command that repeats the failing run without some faults.
   package var command: (_ omitted: [Int]) -> String = { _ in "" }
   /// Has the scenario's own decoder put messages into words, one for each.

@@ -84,6 +84,17 @@ import Testing
     #expect(result.output.contains("[main-1 ") && result.lines.last?.hasPrefix("[main ") ?? false)
   }
 
+  @Test func `diff shows the events at which branches part, and fault is not taken for faults`()
+    throws
+  {
+    let result = try study(
+      "raft/steady@1", ["goto 200", "fork other", "fault crash n1 for 1s", "step 9", "diff main"])
+    let shown = try #require(
+      result.output.split(separator: "the same until #200").dropFirst().first)
+    #expect(shown.contains("other, at ") && shown.contains("#201") && shown.contains("crash"))
+    #expect(!shown.contains("status"))
+  }
+
   @Test func `branches are compared in the words of the state view`() throws {
     try workbench.write(
       "goto 200\nfork other\ncrash n1 for 1s\nstep 300\ncompare main\n", to: "script.txt")

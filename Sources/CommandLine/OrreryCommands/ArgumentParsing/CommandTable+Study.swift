@@ -3,7 +3,7 @@ import Terminal
 /// The verbs for those who want to understand one run.
 extension CommandSpecification {
   static let explain = CommandSpecification(
-    "explain", summary: "Explain how a violation came about",
+    "explain", summary: "Tell how a run failed, and test which faults that needs",
     positionals: [
       PositionalSpecification(
         "WHAT", kind: .runReference,

@@ -41,7 +41,11 @@ extension CommandSpecification {
           "With --replay, expect the failure that a printed command names, and keep only what it needs. "
           + "If neither the seed nor a neighbour shows it, the result is undecided."),
       .value(.test, "NAME", .text, help: "With --replay, explain the failure of this test."),
-      .flag(.verbose, help: "With --replay, also print what the servers log while they start."),
+      .flag(
+        .verbose,
+        help:
+          "With --replay, also print what the servers log while they start, and commands that examine the run."
+      ),
       .value(
         .date, "DATE", .text,
         help:

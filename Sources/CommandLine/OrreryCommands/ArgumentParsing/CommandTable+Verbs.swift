@@ -29,7 +29,7 @@ extension CommandSpecification {
     example: "\(Program.name) list protocols raft")
 
   static let run = CommandSpecification(
-    "run", summary: "Run one simulation and check its properties",
+    "run", summary: "Try a scenario once, and see whether it passes",
     positionals: [
       PositionalSpecification(
         "SCENARIO", kind: .scenario,
@@ -57,7 +57,7 @@ extension CommandSpecification {
     example: "\(Program.name) run raft/steady@0x2a")
 
   static let replay = CommandSpecification(
-    "replay", summary: "Replay a run and verify that it is deterministic",
+    "replay", summary: "Repeat a run from its seed, to see its failure or to try a fix",
     positionals: [
       PositionalSpecification(
         "RUN", kind: .runReference, isRepeated: true,
@@ -117,7 +117,7 @@ extension CommandSpecification {
     example: "\(Program.name) shrink raft/defects/raft-ack-before-fsync@0x3")
 
   static let why = CommandSpecification(
-    "why", summary: "Find the events that caused a violation",
+    "why", summary: "Find the events that caused a failure, if explain is not enough",
     positionals: [
       PositionalSpecification(
         "RUN", kind: .runReference,
@@ -153,7 +153,7 @@ extension CommandSpecification {
     example: "\(Program.name) diff raft/steady@1 raft/steady@2")
 
   static let report = CommandSpecification(
-    "report", summary: "Write an HTML page about a run or a history",
+    "report", summary: "Write an HTML page, to share a run or a history",
     positionals: [
       PositionalSpecification(
         "WHAT", kind: .runReference,

@@ -10,10 +10,11 @@ struct CommandTable: Sendable {
   /// The verbs of orrery; a new verb is one more entry here.
   static let orrery = CommandTable(
     groups: [
-      ("Get started", [.test, .new, .list, .museum]),
-      ("Test a scenario", [.run, .fuzz, .review, .merge, .compare, .budget]),
-      ("Understand a failure", [.explain, .replay, .shrink, .why, .study, .diff, .report, .logs]),
-      ("Test a program, a history or a model", [.maelstrom, .check, .exhaust]),
+      ("Find a failure, repeat it, and study it", [.fuzz, .replay, .study]),
+      ("Get started", [.museum, .list, .new]),
+      ("Test your own programs", [.test, .maelstrom, .check]),
+      ("Look at one run", [.run, .explain, .why, .report, .logs, .diff, .shrink]),
+      ("Look at many runs", [.review, .compare, .budget, .exhaust, .merge]),
       ("Set up and test orrery itself", [.doctor, .zoo, .bench, .completions, .manual, .help]),
     ], hidden: [.worker, .checkWorker])
 

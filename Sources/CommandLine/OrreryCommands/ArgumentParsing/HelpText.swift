@@ -17,12 +17,13 @@ struct HelpText {
   /// What the program says without any argument; it fits one screen.
   func introduction() -> String {
     let steps: [(name: String, text: String)] = [
-      ("doctor", "Check that real servers can run here"),
-      ("test -- COMMAND", "Find the flaky tests of any test command"),
-      ("new cluster app", "Start from an application with a database"),
       ("fuzz SCENARIO", "Search for failures under faults"),
       ("replay SCENARIO@SEED", "Repeat a run exactly"),
+      ("study SCENARIO@SEED", "Step through a run, and change it"),
       ("museum", "Tour classic failures and their fixes"),
+      ("test -- COMMAND", "Find the flaky tests of any test command"),
+      ("new cluster app", "Start from an application with a database"),
+      ("doctor", "Check that real servers can run here"),
       ("help [VERB]", "List all verbs, or describe one"),
     ].map { ("\(Program.name) \($0)", $1) }
     let page: HelpPage = .overview(of: table)

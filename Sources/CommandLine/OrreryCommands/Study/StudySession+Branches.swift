@@ -65,26 +65,53 @@ extension StudySession {
     ).map(\.trimmingBlanks)
   }
 
-  /// Where two branches part, what comes next in each, and what differs where they stand.
+  /// The verdicts of two branches, and what differs where they stand.
   func compare(_ words: StudyWords) throws(StudyComplaint) -> [String] {
-    let other = state.branches[try place(of: try words.required("the name of another branch"))]
+    let other: Branch = try otherBranch(in: words)
     guard state.branch.variant?.draft == other.variant?.draft else { return results(beside: other) }
-    let pairs = zip(run.interventions, other.run.interventions)
-    let common = pairs.prefix { $0 == $1 }.count
-    let parting = [run, other.run].compactMap { run in
-      run.interventions.dropFirst(common).first?.after
-    }.min()
-    guard let parting else {
+    return divergence(from: other) { branch, _ in
+      StudyText.verdict(ofRunUpTo: branch.run.judged().outcome)
+    } + (parting(from: other) == nil ? [] : differences(to: other))
+  }
+
+  /// Where two branches part, and what comes next in each.
+  func diff(_ words: StudyWords) throws(StudyComplaint) -> [String] {
+    let other: Branch = try otherBranch(in: words)
+    guard state.branch.variant?.draft == other.variant?.draft else {
+      throw StudyComplaint(
+        "the events of branches with different settings cannot be matched",
+        hint: "compare shows their results")
+    }
+    return divergence(from: other) { branch, parting in
+      branch.run.events(parting.number + 1...parting.number + 3)
+        .map { TextLayout.truncated(EventLog.line($0), to: width - 2) }
+    }
+  }
+
+  private func otherBranch(in words: StudyWords) throws(StudyComplaint) -> Branch {
+    state.branches[try place(of: try words.required("the name of another branch"))]
+  }
+
+  /// The last event that two branches share; nil if they have the same interventions.
+  private func parting(from other: Branch) -> EventID? {
+    let common: Int = zip(run.interventions, other.run.interventions).prefix { $0 == $1 }.count
+    return [run, other.run].compactMap { $0.interventions.dropFirst(common).first?.after }.min()
+  }
+
+  private func divergence(from other: Branch, showing lines: (Branch, EventID) -> [String])
+    -> [String]
+  {
+    guard let parting = parting(from: other) else {
       return ["\(state.branch.name) and \(other.name) do not diverge"]
     }
-    var lines = [parting == .genesis ? "they diverge at the start" : "the same until \(parting)"]
+    var all: [String] = [
+      parting == .genesis ? "they diverge at the start" : "the same until \(parting)"
+    ]
     for branch in [state.branch, other] {
-      lines.append("\(branch.name), at \(branch.here):")
-      lines += branch.run.events(parting.number + 1...parting.number + 3)
-        .map { TextLayout.truncated("  " + EventLog.line($0), to: width) }
-      lines += StudyText.verdict(ofRunUpTo: branch.run.judged().outcome).map { "  " + $0 }
+      all.append("\(branch.name), at \(branch.here):")
+      all += lines(branch, parting).map { "  " + $0 }
     }
-    return lines + differences(to: other)
+    return all
   }
 
   /// What comes of the whole runs of two branches with different settings, whose events cannot be matched.

@@ -19,7 +19,7 @@ extension StudySession {
     case .drop, .deliver, .delay, .duplicate: world.messagesUnderWay.map(\.id.description)
     case .until: ["violation", "message", "says"] + nodes + file.marks
     case .goto: ["start", "end", "violation"]
-    case .switch, .compare: state.branches.map(\.name)
+    case .switch, .compare, .diff: state.branches.map(\.name)
     case .fault: FaultKind.allCases.filter { !$0.needsHosts }.map(\.rawValue) + nodes
     case .set: []
     case .help: StudyVerb.allCases.map(\.rawValue)

@@ -130,6 +130,7 @@ struct StudySession {
     case .help: return try StudyHelp(width: width).lines(about: words.first)
     case .branches: return StudyText.fitted(branches, to: width)
     case .compare: return StudyText.fitted(try compare(words), to: width)
+    case .diff: return StudyText.fitted(try diff(words), to: width)
     case .save: return try save(words)
     case .export: return try export(words)
     default:

@@ -12,7 +12,7 @@ enum StudyVerb: String, CaseIterable {
   case cut, crash, powerLoss = "power-loss", pause, stepClock = "step-clock", fault
   case restart, resume, heal, ask
   // To compare.
-  case fork, set, branches, `switch`, compare, undo
+  case fork, set, branches, `switch`, compare, diff, undo
   // To keep.
   case note, save, export
   case help, quit
@@ -29,7 +29,9 @@ enum StudyVerb: String, CaseIterable {
   /// The verb that a word stands for: its name, or any beginning of it; of several verbs the first.
   init?(word: String) {
     let aliases = ["?": StudyVerb.help, "exit": .quit, "log": .events, "clock-step": .stepClock]
-    guard let verb = aliases[word] ?? Self.allCases.first(where: { $0.rawValue.hasPrefix(word) })
+    guard
+      let verb = StudyVerb(rawValue: word) ?? aliases[word]
+        ?? Self.allCases.first(where: { $0.rawValue.hasPrefix(word) })
     else { return nil }
     self = verb
   }
@@ -51,7 +53,8 @@ enum StudyVerb: String, CaseIterable {
 
   /// Whether it leaves the run, its branches and its notes as they are.
   var onlyLooks: Bool {
-    group == .look || [.branches, .compare, .undo, .save, .export, .help, .quit].contains(self)
+    group == .look
+      || [.branches, .compare, .diff, .undo, .save, .export, .help, .quit].contains(self)
   }
 
   var group: Group {
@@ -63,7 +66,7 @@ enum StudyVerb: String, CaseIterable {
     case .drop, .deliver, .delay, .duplicate, .cut, .crash, .powerLoss, .pause, .stepClock, .fault,
       .restart, .resume, .heal, .ask:
       .intervene
-    case .fork, .set, .branches, .switch, .compare, .undo: .compare
+    case .fork, .set, .branches, .switch, .compare, .diff, .undo: .compare
     case .note, .save, .export, .help, .quit: .keep
     }
   }
@@ -87,7 +90,7 @@ enum StudyVerb: String, CaseIterable {
     case .faults: ("", "past, active and future faults")
     case .history: ("[N|n4]", "client operations and their results")
     case .answers: ("[KEY]", "the values that a read may return now")
-    case .why: ("[#N|term@n2]", "an event's causes, or a field's last change")
+    case .why: ("[#N|term@n2]", "the events that caused an event or a field's value")
     case .check: ("", "check the run up to here")
     case .goal: ("", "the scenario's properties and coverage goals")
     case .drop: ("MESSAGE", "drop a message")
@@ -108,7 +111,8 @@ enum StudyVerb: String, CaseIterable {
     case .set: ("KEY=VALUE ...", "try other settings on the same faults, in a new branch")
     case .branches: ("", "list the branches")
     case .switch: ("BRANCH", "continue in another branch")
-    case .compare: ("BRANCH", "where two branches diverge, and how")
+    case .compare: ("BRANCH", "the verdicts and states of two branches, side by side")
+    case .diff: ("BRANCH", "where two branches diverge")
     case .undo: ("", "undo the last command")
     case .note: ("[TEXT]", "add a note (alone: list the notes)")
     case .save: ("FILE", "save this run as a replayable scenario")

@@ -54,6 +54,7 @@ extension HTMLPage {
     .steps ol { list-style: none; counter-reset: step; margin: 0; padding: 0; } .steps > p { margin: .3rem .6rem; }
     .steps li { counter-increment: step; display: grid; grid-template-columns: 1.15rem 4.4rem 1fr; gap: .35rem;
       padding: .2rem .5rem; line-height: 1.35; } .steps li span { min-width: 0; }
+    .steps li.key span { font-weight: 600; } .steps li.minor span { color: var(--dim); }
     .steps li::before { content: counter(step); height: 1.15rem; border-radius: 50%; background: var(--ink);
       color: var(--paper); font: 700 .65rem/1.15rem system-ui, sans-serif; text-align: center; }
     .steps time, .list time { color: var(--dim); font-size: .76rem; text-align: right; white-space: nowrap;

@@ -37,7 +37,8 @@ enum StorySection {
   private static func steps(of story: Story) -> String {
     let items = story.happened.map { step in
       let time = story.diagram.is_untimed == true ? "" : story.diagram.time(step.ns)
-      return "<li data-event=\"\(step.event)\"><time>\(time)</time> "
+      let weight: String = step.weight.map { " class=\"\($0)\"" } ?? ""
+      return "<li data-event=\"\(step.event)\"\(weight)><time>\(time)</time> "
         + "<span>\(HTMLPage.escaped(step.text))</span></li>"
     }
     let trials: [String] = (story.cause?.trials ?? []).map {

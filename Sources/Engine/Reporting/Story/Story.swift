@@ -52,6 +52,14 @@ package struct Story: Codable, Hashable, Sendable {
 
   /// Something that happened, in a sentence.
   package struct Step: Codable, Hashable, Sendable {
+    /// How much a step matters, where that is more or less than usual.
+    package enum Weight: String, Codable, Sendable {
+      /// A terminal shows it ahead of all others too.
+      case key
+      /// A terminal leaves it out.
+      case minor
+    }
+
     /// When, in nanoseconds.
     package var ns: UInt64
     /// The number of the event.
@@ -60,9 +68,11 @@ package struct Story: Codable, Hashable, Sendable {
     package var text: String
     /// For what a program has done between two waits, its number in the bundle; otherwise null.
     package var step: Int?
+    /// Null for a usual step.
+    package var weight: Weight?
 
-    package init(ns: UInt64, event: UInt64, text: String, step: Int? = nil) {
-      (self.ns, self.event, self.text, self.step) = (ns, event, text, step)
+    package init(ns: UInt64, event: UInt64, text: String, step: Int? = nil, weight: Weight? = nil) {
+      (self.ns, self.event, self.text, self.step, self.weight) = (ns, event, text, step, weight)
     }
   }
 
@@ -114,11 +124,11 @@ package struct Story: Codable, Hashable, Sendable {
     }
   }
 
-  /// A fact that leads from the fault to the failure, such as a lost reply or the cycle of an outage.
+  /// A fact that leads from the fault to the failure, such as the cycle of an outage.
   package struct Link: Codable, Hashable, Sendable {
     /// The fact, in sentences.
     package var text: String
-    /// The requests or file operations that show it, in order.
+    /// The events that show it, in order.
     package var events: [Step]
 
     package init(text: String, events: [Step]) { (self.text, self.events) = (text, events) }
@@ -150,7 +160,7 @@ package struct Story: Codable, Hashable, Sendable {
   package var cycle: [Dependency]?
   /// The deciding fault; null except for real servers with faults or stalls.
   package var cause: Cause?
-  /// How the fault led to the failure; null except for real servers and for the cycle of an outage.
+  /// How the fault led to the failure; null except for the cycle of an outage.
   package var mechanism: [Link]?
 
   package init(

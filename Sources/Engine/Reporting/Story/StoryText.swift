@@ -12,6 +12,8 @@ package struct StoryText {
 
   /// The narrowest layout; narrower screens wrap it.
   private static let leastWidth = 40
+  /// A timeline of up to this many steps is read whole.
+  private static let shortTimeline: Int = 8
   private static let faultTitle: String = "DECIDING FAULT"
   private static let stallTitle: String = "DECIDING STALL"
 
@@ -27,7 +29,8 @@ package struct StoryText {
   package var lines: [StyledLine] {
     joined(
       [
-        headline, roles, cycle, clients, cause(titled: Self.faultTitle), happened, mechanism, why,
+        headline, roles, cycle, clients, cause(titled: Self.faultTitle), keySteps, happened,
+        mechanism, why,
         needed,
       ]
         + (hasDiagram ? [picture] : []))
@@ -45,7 +48,7 @@ package struct StoryText {
     let hasFaults: Bool = !story.faults.isEmpty || story.cause?.fault != nil
     let title: String = hasFaults || story.cause?.stalls == nil ? Self.faultTitle : Self.stallTitle
     return joined(
-      [cause(titled: title), roles, happened, mechanism]
+      [cause(titled: title), roles, keySteps, happened, mechanism]
         + (hasDiagram && hasFaults ? [picture] : []))
   }
 
@@ -158,19 +161,36 @@ package struct StoryText {
     return [heading(title, remark: remark)] + plain(hanging("  ", text: cause.text) + trials)
   }
 
+  private var shownSteps: [Story.Step] { story.happened.filter { $0.weight != .minor } }
+
+  private var keySteps: [StyledLine] {
+    let lines: [StyledLine] = rows { $0.weight == .key }
+    guard !lines.isEmpty, shownSteps.count > Self.shortTimeline else { return [] }
+    return [heading("LOOK FIRST AT", remark: "of the steps below")] + lines
+  }
+
+  /// The lines of some steps of the timeline, with their numbers in it.
+  private func rows(of isWanted: (Story.Step) -> Bool) -> [StyledLine] {
+    let (scale, steps): (TimeScale, [Story.Step]) = (story.diagram.scale, shownSteps)
+    let timeWidth: Int = steps.map { scale.time($0.ns).count }.max() ?? 0
+    return zip(1..., steps).filter { isWanted($1) }.flatMap { number, step -> [StyledLine] in
+      let time: String = TextLayout.paddedLeft(scale.time(step.ns), to: timeWidth)
+      let head: String =
+        TextLayout.paddedLeft("\(number).", to: 5)
+        + (story.diagram.is_untimed == true ? " " : " \(time)  ")
+      return plain(hanging(head, text: step.text))
+    }
+  }
+
   private var happened: [StyledLine] {
     var lines = [heading("WHAT HAPPENED")]
     if story.is_cut {
       lines += plain(hanging("      ", text: "(selected events; \(restOfEvents))"))
     }
-    let scale = story.diagram.scale
-    let timeWidth = story.happened.map { scale.time($0.ns).count }.max() ?? 0
-    for (number, step) in story.happened.enumerated() {
-      let time = TextLayout.paddedLeft(scale.time(step.ns), to: timeWidth)
-      let head =
-        TextLayout.paddedLeft("\(number + 1).", to: 5)
-        + (story.diagram.is_untimed == true ? " " : " \(time)  ")
-      lines += plain(hanging(head, text: step.text))
+    lines += rows { _ in true }
+    if case let rest = story.happened.count - shownSteps.count, rest > 0 {
+      let count: String = StoryWords.count(rest, noun: "further step")
+      lines += plain(hanging("      ", text: "(the HTML report and --json have \(count))"))
     }
     if let rest = story.cause?.text, story.needed != nil, story.cause?.stalls == nil, !rest.isEmpty
     {

@@ -98,7 +98,7 @@ extension Scenario {
     if let spike = kinds.first(where: { $0.has(.addsLoad) }), arrivalRate == nil {
       throw clients.failure(
         "the fault \(spike) needs simulated clients with a rate",
-        hint: "set clients.rate in a workload that has it; see docs/guides/overload.md")
+        hint: "set clients.rate in a workload that has it; see docs/guides/data-loss.md")
     }
     guard !system.isOfServers, !system.isMaelstrom else {
       guard hasCapacity else { return load }
@@ -125,6 +125,6 @@ extension Scenario {
     return value.failure(
       "the clients of the workload \"\(workloadName)\" cannot have \(key)",
       hint: (own.isEmpty ? "" : "they have \(own.joined(separator: ", ")); ")
-        + "docs/guides/overload.md lists the workloads that can")
+        + "docs/guides/data-loss.md lists the workloads that can")
   }
 }

@@ -104,7 +104,7 @@ final class Session: @unchecked Sendable {
       of: misbehaviour.rule.rule, kind: "a node \(misbehaviour.kind)", subject: subject)
     violation.isBeyondSimulation = isBeyond
     if let (failure, place) = misbehaviour.end,
-      var limit = failure.caveat(of: node, under: options.limits, place: place)
+      var limit = failure.caveat(of: "\(node)", under: options.limits, place: place)
     {
       // A program that spins has been asked for its traceback.
       let quote: String? = failure.limit(among: options.limits) == .spin ? subject.log?.text : nil

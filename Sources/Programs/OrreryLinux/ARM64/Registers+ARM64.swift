@@ -84,6 +84,8 @@ package struct Registers: BitwiseCopyable {
   package func returnAddress(reading word: (Int) -> Int?) -> Int? { values[30] }
 
   package var framePointer: Int { values[29] }
+  /// What `pthread_self` returns, which no register has on arm64.
+  package var threadHandle: Int? { nil }
 
   /// The value of a register as an instruction's operand, where 31 is the zero register.
   func value(of number: Int) -> Int { number == 31 ? 0 : values[number] }

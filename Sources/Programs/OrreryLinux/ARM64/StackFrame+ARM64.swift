@@ -34,5 +34,17 @@ package struct StackFrame {
     (caller.next, caller.isInnermost) = (caller.values[Self.link], false)
     return caller
   }
+
+  /// Unwinds a function of Go, which has moved the stack pointer by `size` since its entry.
+  package func caller(ofGoFrame size: Int, reading word: (Int) -> Int?) -> StackFrame? {
+    guard size > 0 || isInnermost,
+      let next = size > 0 ? word(values[Self.stack]) : values[Self.link]
+    else { return nil }
+    var caller: StackFrame = self
+    (caller.next, caller.values[Self.stack], caller.isInnermost) = (
+      next, values[Self.stack] &+ size, false
+    )
+    return caller
+  }
 }
 #endif

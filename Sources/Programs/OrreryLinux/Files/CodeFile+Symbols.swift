@@ -22,6 +22,13 @@ extension CodeFile {
     return mapSymbols { places.contains($1) ? offset(of: number(Int.self, at: $0 + 8)) : nil }.first
   }
 
+  /// The address of a function or variable that it exports.
+  package func address(ofExport name: String) -> Int? {
+    let wanted: [UInt8] = Array(name.utf8) + [0]
+    let places: [Int] = section(named: ".dynstr").map { occurrences(of: wanted, in: $0) } ?? []
+    return mapSymbols { places.contains($1) ? number(Int.self, at: $0 + 8) : nil }.first
+  }
+
   /// Whether it checks a hash of its own code, as a library in FIPS mode does, and would abort at any change.
   package var checksItself: Bool {
     !occurrences(of: Array("FIPS integrity test".utf8), in: bytes.indices).isEmpty

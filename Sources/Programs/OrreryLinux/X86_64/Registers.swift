@@ -66,6 +66,8 @@ package struct Registers: BitwiseCopyable {
   package func returnAddress(reading word: (Int) -> Int?) -> Int? { word(stack) }
 
   package var framePointer: Int { rbp }
+  /// What `pthread_self` returns, which is `fs_base`.
+  package var threadHandle: Int? { segments[1] }
 
   package var statusFlags: Int { flags & Self.statusMask }
 

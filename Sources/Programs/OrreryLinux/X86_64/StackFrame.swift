@@ -31,5 +31,15 @@ package struct StackFrame {
     caller.values[Self.stack] = top
     return caller
   }
+
+  /// Unwinds a function of Go, which has moved the stack pointer by `size` since its entry.
+  package func caller(ofGoFrame size: Int, reading word: (Int) -> Int?) -> StackFrame? {
+    var caller: StackFrame = self
+    guard let next = word(values[Self.stack] &+ size) else { return nil }
+    (caller.values[Self.returnAddress], caller.values[Self.stack]) = (
+      next, values[Self.stack] &+ size &+ 8
+    )
+    return caller
+  }
 }
 #endif

@@ -16,6 +16,11 @@ struct Act {
     case exit(String)
   }
 
+  /// Its kind without the details; the raw values are the names in a bundle.
+  enum Verb: String {
+    case read, send, write, sync, create, resize, rename, remove, nfs, log, start, exit
+  }
+
   let node: Int
   let moment: Moment
   let kind: Kind
@@ -32,23 +37,22 @@ struct Act {
     }
   }
 
-  /// The name of its kind in a bundle.
-  var verb: String {
+  var verb: Verb {
     switch kind {
-    case .read: "read"
-    case .send: "send"
-    case .sync: "sync"
-    case .volume: "nfs"
-    case .log: "log"
-    case .start: "start"
-    case .exit: "exit"
+    case .read: .read
+    case .send: .send
+    case .sync: .sync
+    case .volume: .nfs
+    case .log: .log
+    case .start: .start
+    case .exit: .exit
     case .change(let operation, _):
       switch operation.kind {
-      case .resize: "resize"
-      case .rename: "rename"
-      case .create: "create"
-      case .remove: "remove"
-      default: "write"
+      case .resize: .resize
+      case .rename: .rename
+      case .create: .create
+      case .remove: .remove
+      default: .write
       }
     }
   }

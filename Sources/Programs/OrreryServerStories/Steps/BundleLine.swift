@@ -74,7 +74,7 @@ extension ServerStory {
       act.line?.text ?? bytes.text
     let frames: [String] = words.frames(of: act)
     return BundleLine.Act(
-      kind: act.verb, ns: act.moment.time, text: words.clause(for: act),
+      kind: act.verb.rawValue, ns: act.moment.time, text: words.clause(for: act),
       peer: act.peer.map { "\(NodeID($0))" },
       file: act.file, offset: act.written?.offset, data: text?.isEmpty == false ? text : nil,
       hex: text == nil ? bytes.hexadecimal : nil,

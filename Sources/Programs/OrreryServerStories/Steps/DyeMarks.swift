@@ -16,6 +16,8 @@ struct DyeMarks {
   let dye: Dye
   /// When the runs first made different calls; nothing later is marked.
   private(set) var parting: Moment?
+  /// The total that the wrong read of a bank returns in the twin; nil unless it is another.
+  var otherTotal: Int64?
   /// The moments of the marked sends and writes, by their serial numbers, with where a message begins in its stream.
   private var marked: Set<SIMD2<Int>> = []
 
@@ -25,7 +27,7 @@ struct DyeMarks {
     for node in 0..<run.record.world.cluster.nodeCount {
       let outputs = { (capture: RunCapture) in
         Act.all(of: node, in: capture, messages: capture.messages).filter {
-          $0.sent != nil || $0.verb == "write"
+          $0.sent != nil || $0.verb == .write
         }
       }
       let (own, other): ([Act], [Act]) = (outputs(run.capture), outputs(twin))

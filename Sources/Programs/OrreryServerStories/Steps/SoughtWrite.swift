@@ -10,14 +10,33 @@ import Supervisor
 ///
 /// A wrong choice makes the story unhelpful, and not false.
 extension CapturedRun {
-  /// Nil if the finding is about no single write; `fault` is when the deciding fault has struck.
-  func soughtWrite(near fault: Moment?) -> Call? {
-    guard let evidence = record.evidence, evidence.cycle.isEmpty else { return nil }
-    let told: [Call] = toldOperations.map { calls[$0.position] }
-    if calls.contains(where: { $0.amount != nil }) {
-      return told.last.flatMap { transfer(behind: $0, near: fault) }
+  /// How many transfers are tried; each takes a run.
+  private static let mostTransfers: Int = 4
+
+  /// Empty if the finding is about no single write; `fault` is when the deciding fault has struck.
+  ///
+  /// A wrong total names no transfer, so there are several, the likeliest first.
+  func soughtWrites(near fault: Moment?) -> [Call] {
+    guard record.evidence?.cycle.isEmpty == true else { return [] }
+    guard calls.contains(where: { $0.amount != nil }) else {
+      return [namedWrite].compactMap(\.self)
     }
-    if evidence.explanation != nil {
+    return toldOperations.last.map { transfers(behind: calls[$0.position], near: fault) } ?? []
+  }
+
+  /// The total that the wrong read of a bank returns in a twin run; nil unless that differs and the runs are still alike.
+  func changedTotal(in twin: RunRecord, partingAt parting: Moment?) -> Int64? {
+    guard let read = toldOperations.last.map({ calls[$0.position] }),
+      let total = read.operation.total,
+      parting.map({ read.ends ?? end < $0 }) != false, calls.contains(where: { $0.amount != nil }),
+      twin.history.operations.indices.contains(read.id.position)
+    else { return nil }
+    return twin.history.operations[read.id.position].total.flatMap { $0 == total ? nil : $0 }
+  }
+
+  private var namedWrite: Call? {
+    let told: [Call] = toldOperations.map { calls[$0.position] }
+    if record.evidence?.explanation != nil {
       return record.missedWrite.map { calls[$0.position] } ?? told.last { $0.number != nil }
     }
     let named: Int64? = record.outcome.finding?.subject?.datum.flatMap { Int64($0) }
@@ -35,9 +54,9 @@ extension CapturedRun {
     return Dye(from: number, to: (calls.compactMap(\.number).max() ?? number) + 1, in: nil)
   }
 
-  /// The transfer that has most likely broken a read: one of the missing amount, since the last right read.
-  private func transfer(behind read: Call, near fault: Moment?) -> Call? {
-    let right: Call? = calls.last { $0.total == 0 && $0.ends ?? end < read.begins }
+  /// The transfers since the last right read that may have broken a read, those of the missing amount first.
+  private func transfers(behind read: Call, near fault: Moment?) -> [Call] {
+    let right: Call? = calls.last { $0.operation.total == 0 && $0.ends ?? end < read.begins }
     let open: [Call] = calls.filter {
       $0.amount != nil && $0.begins < read.ends ?? end
         && (!$0.hasSucceeded || right?.begins ?? .boot <= $0.ends ?? end)
@@ -46,10 +65,11 @@ extension CapturedRun {
     let rank = { (call: Call) -> (Int, Int64) in
       let (turn, last): (Int64, Int64) = ((fault ?? read.begins).time, (call.ends ?? end).time)
       return (
-        call.amount == read.total.map(abs) ? 0 : 1, max(0, call.begins.time - turn, turn - last)
+        call.amount == read.operation.total.map(abs) ? 0 : 1,
+        max(0, call.begins.time - turn, turn - last)
       )
     }
-    return open.min { rank($0) < rank($1) }
+    return Array(open.sorted { rank($0) < rank($1) }.prefix(Self.mostTransfers))
   }
 }
 
@@ -65,10 +85,12 @@ extension CapturedRun.Call {
     // The fields are sorted by their names.
     return amount
   }
+}
 
+extension Operation {
   /// The sum of the balances that a read has returned.
   fileprivate var total: Int64? {
-    guard case .ok(.list(let balances)) = operation.completion else { return nil }
+    guard case .ok(.list(let balances)) = completion else { return nil }
     return balances.reduce(0) { if case .integer(let balance) = $1 { $0 &+ balance } else { $0 } }
   }
 }

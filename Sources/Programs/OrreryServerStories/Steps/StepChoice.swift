@@ -29,9 +29,12 @@ struct StepChoice {
   /// A line that a server logs more often while it serves a client is an access log, and marks no change of state.
   private static let mostStateChanges: Int = 8
   private static let lastSteps: Int = 3
+  private static let mostKeySteps: Int = 3
 
   /// The rule that has chosen each step, by the step's place.
   private(set) var rules: SortedMap<Int, Rule> = SortedMap()
+  /// The steps that send the requests which a reader should see first.
+  private var leading: [Int] = []
   private let story: ServerStory
   private let record: StepRecord
   private let window: Range<Int>
@@ -46,7 +49,9 @@ struct StepChoice {
     // A retry is like its request, and must show all the same.
     take(
       story.calls.compactMap { story.requests(of: $0).last.flatMap(record.reader) }, by: .witness)
-    take(story.tellingRequests.compactMap(record.sender), by: .witness)
+    let leads: RequestLeads = RequestLeads(in: story)
+    leading = leads.main.compactMap(record.sender)
+    take(leading + (story.tellingRequests + leads.others).compactMap(record.sender), by: .witness)
     let failing: [Int] = lastStepsOfFailingServers
     take(failing, by: .witness)
     let dyed: [Int] = (0..<window.upperBound).filter { place in
@@ -54,7 +59,7 @@ struct StepChoice {
         && record.steps[place].acts.contains { story.marks?.has($0) == true }
     }
     take(dyed, by: .dyed) {
-      $0.acts.filter { story.marks?.has($0) == true }.map(\.verb).withoutRepeats.joined()
+      $0.acts.filter { story.marks?.has($0) == true }.map(\.verb.rawValue).withoutRepeats.joined()
     }
     let isLost = { (act: Act) in act.loss.map { $0 <= story.end } == true }
     take(window.reversed().filter { record.steps[$0].acts.contains(where: isLost) }, by: .lost) {
@@ -71,6 +76,22 @@ struct StepChoice {
       (story.answers.compactMap(record.sender) + failing.suffix(1)).flatMap(lastHeard),
       by: .lastHeard)
     takeLogs()
+  }
+
+  /// The few steps to read first: the main requests, and those near the violation in which something was lost or late.
+  func key(by words: StepWords) -> [Int] {
+    let near: [Int] = rules.filter { $1 != .log && $1 != .lastHeard }.map { $0.0 }
+    let with = { (isTelling: (Act) -> Bool) in
+      near.filter { record.steps[$0].acts.contains(where: isTelling) }
+    }
+    let isOdd = { (act: Act) in act.verb != .sync && words.fate(of: act) != nil }
+    let odd: [Int] =
+      with { words.isDyed($0) && $0.loss != nil } + with { $0.loss != nil }
+      + with { words.isDyed($0) && isOdd($0) } + with(isOdd)
+    let all: [Int] =
+      leading + odd.withoutRepeats.prefix(Self.mostKeySteps - 1)
+      + story.answers.compactMap(record.sender)
+    return Array(all.withoutRepeats.filter { rules[$0] != nil }.prefix(Self.mostKeySteps))
   }
 
   /// The chosen places, those that matter most first; of the lines of a log, errors and then the rarest.

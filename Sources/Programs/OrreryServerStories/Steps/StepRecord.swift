@@ -60,7 +60,7 @@ struct StepRecord {
         last = end.moment
       }
       let goesOn: Bool = last.map { act.moment.elapsed(since: $0) <= longestGap } == true
-      if goesOn, !(hasOutput && act.read != nil), act.verb != "start" {
+      if goesOn, !(hasOutput && act.read != nil), act.verb != .start {
         steps[steps.count - 1].acts.append(act)
       } else {
         steps.append(Step(acts: [act]))

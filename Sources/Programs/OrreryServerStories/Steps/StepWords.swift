@@ -38,7 +38,7 @@ struct StepWords {
       let kind: String = (act.read ?? act.sent)?.kindOfText ?? act.line?.shape ?? ""
       return known.insert("\(act.verb) \(act.peer ?? -1) \(act.file ?? "") \(kind)").inserted
         || isDyed(act)
-        || act.verb == "sync" || act.loss != nil
+        || act.verb == .sync || act.loss != nil
     }
     // What ends a step, such as an error, matters as much as what begins it.
     let half: Int = Self.mostClauses / 2

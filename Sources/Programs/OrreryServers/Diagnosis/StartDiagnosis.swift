@@ -121,7 +121,7 @@ extension [HostedNode] {
       guard hasWorkspace, let usual = UsualServer.allCases.first(where: { $0.port == port })
       else { return nil }
       return
-        "\(node.id) was refused at localhost:\(port), and cannot reach your machine's servers: "
+        "\(node.title) was refused at localhost:\(port), and cannot reach your machine's servers: "
         + "orrery test --with \(usual.rawValue) starts one"
     }
     let head: String =

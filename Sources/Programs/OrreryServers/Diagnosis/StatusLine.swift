@@ -31,7 +31,8 @@ struct StatusLine {
       if !$0.contains($1.words) { $0.append($1.words) }
     }
     let groups: [String] = kinds.map { kind in
-      "\(names(of: states.filter { $0.words == kind }.map(\.node))) \(kind)"
+      cluster.nodes.count == 1 && cluster.nodes[0].isClient
+        ? kind : "\(names(of: states.filter { $0.words == kind }.map(\.node))) \(kind)"
     }
     return "\(phase): \(groups.joined(separator: "; "))"
   }

@@ -232,6 +232,9 @@ final class HostedNode {
     host.capture?.misses.append("\(id) \(predicate)")
   }
 
+  /// What a finding calls it; the users of `orrery test` have written a command, and no node.
+  var title: String { isClient && program.hasRunnerVariables ? "the command" : "\(id)" }
+
   /// Adds a sentence which says that its program has ended, has deadlocked or has run out of time.
   func tell(exit predicate: String, with effects: inout Effects<Frame>) {
     effects.note("\(id) \(predicate)")

@@ -43,7 +43,7 @@ struct Installer {
     if prepared.complaint != nil, let hit = prepared.limitHit {
       verdicts.stop(at: hit.caveat(of: node, under: plan.limits), under: .starts)
     } else if let limit = prepared.end?.caveat(
-      of: node.id, under: plan.limits(ofNode: node.id.denseIndex), place: "its setup")
+      of: node.title, under: plan.limits(ofNode: node.id.denseIndex), place: "its setup")
     {
       verdicts.stop(at: limit, under: .starts)
     } else if let complaint = prepared.complaint {

@@ -179,7 +179,7 @@ struct ProgramExit {
         "\(node.id) \(detail) while it ran the command \(command.name), which may be the cause")
     violation.isBeyondSimulation = true
     if let limit = end.caveat(
-      of: node.id, under: limits, place: "the command \(command.name), or beside it")
+      of: node.title, under: limits, place: "the command \(command.name), or beside it")
     {
       violation.blame(limit)
     }

@@ -41,12 +41,12 @@ extension ProgramFailure {
 
 extension ProgramFailure {
   /// The caveat of a node that was killed at one of Orrery's own limits; nil for any other end.
-  package func caveat(of node: NodeID, under limits: ProgramLimits, place: String?) -> Caveat? {
+  package func caveat(of node: String, under limits: ProgramLimits, place: String?) -> Caveat? {
     guard let limit = limit(among: limits) else { return nil }
     let lines: Int = (limits.output << 20) / ProgramLimits.leastLineBytes
     let detail: String? =
       limit == .output ? "that is at most \(lines) lines" : place.map { "it was in \($0)" }
-    return Caveat(limit, of: limits[limit], reachedBy: "\(node)", detail: detail)
+    return Caveat(limit, of: limits[limit], reachedBy: node, detail: detail)
   }
 }
 

@@ -22,7 +22,7 @@ extension Verdicts {
     -> Limit?
   {
     let masked: String? = place.map { secrets.withoutWords.masking($0) }
-    guard var caveat = end.caveat(of: node.id, under: limits, place: masked) else { return nil }
+    guard var caveat = end.caveat(of: node.title, under: limits, place: masked) else { return nil }
     // A program that spins has been asked for its traceback.
     if end.limit(among: limits) == .spin {
       caveat.text += "; " + secrets.withoutWords.masking(node.log.ending.text)
@@ -38,6 +38,6 @@ extension LimitHit {
     let shell: String =
       ceiling.map { "; your own ulimit -Hn of \($0) is no higher, so raise that first" } ?? ""
     return Caveat(
-      limit, of: limits[limit], reachedBy: "\(node.id)", detail: "it got \(error)\(shell)")
+      limit, of: limits[limit], reachedBy: node.title, detail: "it got \(error)\(shell)")
   }
 }

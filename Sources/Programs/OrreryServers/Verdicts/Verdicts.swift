@@ -90,7 +90,7 @@ final class Verdicts {
     subject.role = role(of: node)
     subject.symptom = symptom.kind
     subject.isSilence = subject.isSilence || rule == .servesAgain
-    subject.clauses = ["\(node.id) \(masking(symptom.detail))"] + hints.map(masking)
+    subject.clauses = ["\(node.title) \(masking(symptom.detail))"] + hints.map(masking)
     // Drivers seldom log, and after clauses about a server, "its log is empty" would read as the server's.
     subject.log = rule == .servesAgain && log?.lines.isEmpty == true ? nil : log
     subject.log?.lines = log?.lines.map(masking) ?? []

@@ -99,7 +99,10 @@ struct CampaignProgress {
     guard !context.options.isQuiet, !example.isToldBySubtest else { return }
     StandardError.writeVerbatim(line.clear())
     let run: String =
-      example.knownSeed.map { "\(RunReference(scenario: group.scenario, seed: $0))" }
+      example.knownSeed.map {
+        context.arguments.command.name == "test"
+          ? "seed \(SeedText.format($0))" : "\(RunReference(scenario: group.scenario, seed: $0))"
+      }
       ?? (example.isOfLaps ? "in a lap" : "control run")
     let subject: String = Self.test(failingIn: example) ?? example.property
     let state = isNew ? "NEW" : "ONGOING"

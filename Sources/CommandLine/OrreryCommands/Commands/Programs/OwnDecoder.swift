@@ -9,8 +9,10 @@ import Terminal
 /// It runs once for a story, outside the simulation: it reads a message on each line, in hexadecimal, and answers
 /// each with a line.
 struct OwnDecoder {
-  /// Changes to the folder `$1` and reads the file `$2`; the other words are the command.
-  private static let script: String = #"cd "$1" && exec <"$2" && shift 2 && exec "$@""#
+  /// Changes to the folder `$1` and reads the file `$2`; the other words are a time limit and the command.
+  private static let script: String = #"cd "$1" && exec <"$2" && shift 2 && exec timeout -v "$@""#
+  /// Ample for the messages of a long run; a decoder that hangs must not hold up the story.
+  private static let seconds: Int = 60
 
   let words: [String]
   let folder: String
@@ -25,7 +27,7 @@ struct OwnDecoder {
       let input: String = scratch.directory(of: "decoder") + "/messages"
       try Data(messages.map { $0 + "\n" }.joined().utf8).write(to: URL(fileURLWithPath: input))
       let output: [UInt8] = try MachineTool.output(
-        of: ["sh", "-c", Self.script, "sh", folder, input] + words)
+        of: ["sh", "-c", Self.script, "sh", folder, input, "\(Self.seconds)"] + words)
       var lines: [ArraySlice<UInt8>] = output.split(
         separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
       if lines.last?.isEmpty == true { lines.removeLast() }

@@ -92,6 +92,7 @@ struct ServerFiles {
     let presentation: Presentation = context.presentation
     let hiddenInBoot: [String] =
       presentation.followsServerBoot ? [] : file.scenario.cluster.servers.map { "\($0)" }
+    let isAlone: Bool = file.scenario.cluster.nodeCount == 1
     recording.follower = { [unowned recording] line in
       let isInBoot: Bool = recording.lead == nil
       let follows: Bool =
@@ -99,7 +100,8 @@ struct ServerFiles {
       // What is logged after the boot is among the events.
       let isPrinted: Bool = presentation.printsEvents && isInBoot
       guard follows || isPrinted else { return }
-      let text: String = "\(line.node) \(recording.stamp(of: line)) \(line.text)"
+      let text: String =
+        "\(isAlone ? "" : line.node + " ")\(recording.stamp(of: line)) \(line.text)"
       if follows { RunProgress.write(text) }
       if isPrinted { StandardOutput.write(text + "\n") }
     }

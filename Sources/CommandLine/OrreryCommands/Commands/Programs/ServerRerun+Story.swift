@@ -145,7 +145,9 @@ extension ServerRerun {
     reruns.omittingFaults = {
       simulation.outcome(of: record, without: $0).answer(about: finding).showsFailure
     }
-    reruns.dyeing = { changed(without: $0, dye: $1, in: file, into: RunCapture())?.capture }
+    reruns.dyeing = {
+      changed(without: $0, dye: $1, in: file, into: RunCapture()).map { ($0.record, $0.capture) }
+    }
     reruns.command = { command(in: file, without: $0) }
     reruns.allowingStalls = { omitted in
       { allowed in

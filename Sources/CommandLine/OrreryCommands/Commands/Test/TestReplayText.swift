@@ -61,7 +61,9 @@ struct TestReplayText {
     let lines: [StyledLine] =
       story.map { story in
         var layout: StoryText = telling.layout(of: story)
-        layout.restOfEvents = "the last command below shows all"
+        layout.restOfEvents =
+          context.presentation.isVerbose
+          ? "the last command below shows all" : "--verbose says how to see all"
         return layout.linesAboutTest(hasServers: hasServers)
       } ?? []
     if !lines.isEmpty { context.print() }
@@ -72,7 +74,8 @@ struct TestReplayText {
     if let obstacle { write("replay", saying: obstacle, style: .caution) }
     guard !context.options.isQuiet else { return }
     if let logs { rows.write("logs", lines: ["\(logs)/"]) }
-    guard obstacle == nil else { return }
+    // These commands name the scenario that Orrery has written for the tests.
+    guard obstacle == nil, context.presentation.isVerbose else { return }
     let run: String = RunReference(scenario: file.reference, seed: outcome.seed).description
     if story?.faults.isEmpty == false {
       rows.write("explain", lines: [CommandText.line(["explain", CommandText.operand(run)])])

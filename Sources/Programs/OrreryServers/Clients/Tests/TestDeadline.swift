@@ -249,7 +249,7 @@ final class TestDeadline {
       options.testTime == nil && !options.control.scenario.isOfSuite
       ? ", so it may only need a longer phases.quiet" : ""
     return Caveat(
-      .testTime, of: Int((options.testTime ?? wholeSeconds).count / unit), reachedBy: "\(node.id)",
+      .testTime, of: Int((options.testTime ?? wholeSeconds).count / unit), reachedBy: node.title,
       detail: verdicts.secrets.withoutWords.masking(
         "it had not ended, but \(sign)\(phases); \(hang.words); \(node.log.ending.text)"),
       needing: Int(need / unit))
@@ -276,7 +276,8 @@ final class TestDeadline {
     _ hang: Hang, after watch: TestWatch?, with outcome: inout SuiteOutcome, at now: LocalTime
   ) {
     if let kill = node.faults.killInLastLife {
-      return verdicts.leaveUndecided(.testPasses, because: "\(node.id) did not end after \(kill)")
+      return verdicts.leaveUndecided(
+        .testPasses, because: "\(node.title) did not end after \(kill)")
     }
     let overtime: String = DurationText.format(.seconds(options.testOvertime.count / 1_000_000_000))
     let head: String =

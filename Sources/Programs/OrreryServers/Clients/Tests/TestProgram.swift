@@ -70,7 +70,7 @@ final class TestProgram: TestClient {
 
   private func doubt(about outcome: SuiteOutcome, at exit: ProgramExit) -> String? {
     let program: SuiteProgram = SuiteProgram(
-      named: "\(node.id)", command: node.command, exitCode: exit.end.exitCode,
+      named: node.title, command: node.command, exitCode: exit.end.exitCode,
       hasWorkspace: node.program.layout.workspace != nil,
       hasRunnerVariables: node.program.hasRunnerVariables)
     return SuiteDoubt(about: program, with: outcome).reason

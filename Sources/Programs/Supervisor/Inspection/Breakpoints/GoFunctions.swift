@@ -5,7 +5,7 @@ import OrreryLinux
 /// Reads Go's `pclntab`, which a stripped program keeps, in the layouts of Go 1.2, 1.16, and 1.18 and later.
 struct GoFunctions {
   /// An entry of one of Go's pc-value tables: a value, and the distance from the function's entry up to which it holds.
-  private typealias Run = (value: Int, end: Int)
+  typealias Run = (value: Int, end: Int)
 
   /// The first elements of the import paths of Go's standard library, and of what its compiler generates.
   private static let standard: Set<Substring> = Set(
@@ -15,10 +15,10 @@ struct GoFunctions {
     sort strconv strings sync syscall testing text time type unicode unique vendor weak _
     """.split(separator: " "))
 
-  private let file: CodeFile
-  private let start: Int
+  let file: CodeFile
+  let start: Int
   /// The size in bytes of an address in the table of functions.
-  private let width: Int
+  let width: Int
   private let count: Int
   /// The file offsets of the `pclntab`'s subtables.
   ///
@@ -36,13 +36,10 @@ struct GoFunctions {
   ///
   /// For code inlined from another file it is the last line of the enclosing function before that.
   static func sourceLine(at offset: Int, in file: CodeFile) -> (file: String, line: Int)? {
-    guard let (table, base) = find(in: file), let start = file.offset(of: base &+ table.word(0)),
-      let position = (0..<table.count).last(where: {
-        table.word(2 * $0) &- table.word(0) <= offset - start
-      }),
-      let function = table.function(position, from: base)
+    guard let (table, base) = find(in: file),
+      let (function, record) = table.function(at: offset, from: base),
+      function.source.hasSuffix(".go")
     else { return nil }
-    let record: Int = table.records &+ table.word(2 * position + 1) &+ table.width
     let files: [Run] = table.runs(at: record &+ 16, through: offset - function.offset)
     let own: Int = files.last { $0.value == files[0].value }?.end ?? 1
     let line: Int? = table.runs(at: record &+ 20, through: min(offset - function.offset, own - 1))
@@ -50,7 +47,16 @@ struct GoFunctions {
     return line.map { (function.source.fileName, $0) }
   }
 
-  private static func find(in file: CodeFile) -> (table: GoFunctions, base: Int)? {
+  /// The import path of a function's package; nil for the standard library, and for what the compiler generates.
+  static func ownPackage(of name: String) -> String? {
+    let plain: Substring = name.prefix { $0 != "[" && $0 != "(" }
+    let last: Substring = plain.dropFirst(plain.parentFolder?.count ?? 0)
+    let package: Substring = plain[..<(last.firstIndex(of: ".") ?? plain.startIndex)]
+    return package.isEmpty || standard.contains(package.prefix { $0 != "/" })
+      ? nil : String(package)
+  }
+
+  static func find(in file: CodeFile) -> (table: GoFunctions, base: Int)? {
     for offset in file.occurrences(of: BreakpointCode.goHeader, in: file.bytes.indices) {
       if let table = GoFunctions(at: offset - 1, in: file), let base = table.base {
         return (table, base)
@@ -59,7 +65,7 @@ struct GoFunctions {
     return nil
   }
 
-  private init?(at start: Int, in file: CodeFile) {
+  init?(at start: Int, in file: CodeFile) {
     let version: Int = file.number(UInt8.self, at: start)
     (self.file, self.start, width) = (file, start, version < 0xfa ? 4 : 8)
     count = file.number(Int.self, at: start + 8)
@@ -94,22 +100,41 @@ struct GoFunctions {
     width == 4 ? field(index &+ 4 * position) : file.number(Int.self, at: index &+ 8 * position)
   }
 
-  private func field(_ offset: Int) -> Int { file.number(UInt32.self, at: offset) }
+  func field(_ offset: Int) -> Int { file.number(UInt32.self, at: offset) }
 
-  private func function(_ position: Int, from base: Int) -> CodeFunction? {
-    guard let offset = file.offset(of: base &+ word(2 * position)) else { return nil }
-    let record: Int = records &+ word(2 * position + 1) &+ width
-    let name: String = file.text(at: names &+ field(record))
+  /// The function around an offset, and the offset of the fields of its record that follow its entry address.
+  func function(at offset: Int, from base: Int) -> (function: CodeFunction, record: Int)? {
+    guard let start = file.offset(of: base &+ word(0)) else { return nil }
+    // The table ends with the end of the last function.
+    let next: Int = (0..<count + 1).partitioningIndex { word(2 * $0) &- word(0) > offset - start }
+    guard (1...count).contains(next) else { return nil }
+    return function(next - 1, from: base, mayBeAssembly: true).map { ($0, record(next - 1)) }
+  }
+
+  func name(at reference: Int) -> String? {
+    let isStart: Bool = reference == 0 || file.number(UInt8.self, at: names &+ reference &- 1) == 0
+    return isStart && reference < paths - names ? file.text(at: names &+ reference) : nil
+  }
+
+  /// The path of the source file that has a number in a function's record.
+  func path(_ number: Int, of record: Int) -> String {
     let list: Int =
       units.map { $0 &+ 4 * field(record &+ 28) } ?? start + field(index + 16 * count + 8)
-    let path: String = file.text(at: paths &+ field(list &+ 4 * firstValue(at: record &+ 16)))
-    guard path.hasSuffix(".go") else { return nil }
-    let plain: Substring = name.prefix { $0 != "[" && $0 != "(" }
-    let last: Substring = plain.dropFirst(plain.parentFolder?.count ?? 0)
-    let package: Substring = plain[..<(last.firstIndex(of: ".") ?? plain.startIndex)]
-    let isOwn: Bool = !package.isEmpty && !Self.standard.contains(package.prefix { $0 != "/" })
+    return file.text(at: paths &+ field(list &+ 4 &* number))
+  }
+
+  private func record(_ position: Int) -> Int { records &+ word(2 * position + 1) &+ width }
+
+  private func function(_ position: Int, from base: Int, mayBeAssembly: Bool = false)
+    -> CodeFunction?
+  {
+    guard let offset = file.offset(of: base &+ word(2 * position)) else { return nil }
+    let record: Int = record(position)
+    let name: String = file.text(at: names &+ field(record))
+    let path: String = path(firstValue(at: record &+ 16), of: record)
+    guard mayBeAssembly || path.hasSuffix(".go") else { return nil }
     return CodeFunction(
-      name: name, package: isOwn ? String(package) : nil, offset: offset,
+      name: name, package: Self.ownPackage(of: name), offset: offset,
       head: file.number(Int.self, at: offset), source: path, line: firstValue(at: record &+ 20))
   }
 
@@ -118,7 +143,7 @@ struct GoFunctions {
   /// Decodes one of Go's pc-value tables up to a distance from the function's entry.
   ///
   /// The table has pairs of varints: a zigzag change of the value, which starts at -1, and a length.
-  private func runs(at reference: Int, through distance: Int) -> [Run] {
+  func runs(at reference: Int, through distance: Int) -> [Run] {
     var next: Int = values &+ field(reference)
     func varint() -> Int {
       var bits: Int = 0

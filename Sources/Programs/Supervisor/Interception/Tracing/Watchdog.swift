@@ -170,18 +170,20 @@ final class Watchdog: Sendable {
       Brancher.betweenForks {
         all.withLock { watchdogs in
           for watchdog in watchdogs { watchdog.look() }
-          BusyThread.add(sample: watchdogs.compactMap { $0.sample() }.first)
+          let isAlone: Bool = watchdogs.allSatisfy { $0.node == watchdogs[0].node }
+          BusyThread.add(sample: watchdogs.compactMap { $0.sample(isAlone: isAlone) }.first)
         }
       }
     }
   }
 
-  private func sample() -> BusyThread? {
+  /// A node is named only beside others.
+  private func sample(isAlone: Bool) -> BusyThread? {
     let pauses: Int = idlePauses.load(ordering: .relaxed)
     let isRestless: Bool = sampledPauses.exchange(pauses, ordering: .relaxed) == pauses
     let thread: pid_t = pid_t(truncatingIfNeeded: turn.load(ordering: .relaxed))
     guard thread != 0 else { return nil }
-    let place: String = "\(describe(thread)) on \(node)"
+    let place: String = describe(thread) + (isAlone ? "" : " on \(node)")
     return BusyThread(
       description: test.withLock { $0 }.map { "\($0) (\(place))" } ?? place, isRestless: isRestless)
   }

@@ -139,7 +139,7 @@ extension CallTable {
 
   private static let syncNote: String =
     "It does nothing for a node. For a server it makes durable "
-    + "[what ext4 would](node-files.md#what-a-sync-makes-durable)."
+    + "[what ext4 would](nodes.md#what-a-sync-makes-durable)."
 
   static let names: Section = Section(
     title: "Names",

@@ -16,8 +16,8 @@ extension CallTable {
         (argument: 3, bits: UInt32(MAP_SHARED | Linux.droppable)),
         or: .atLeast(argument: 1, value: UInt32(LargeMappings.leastSize - Machine.pageSize + 1)),
         note:
-          "The seed decides [addresses](node-machine.md#addresses). In code, `rdrand` and `cpuid` are replaced. "
-          + "[A power loss can undo](node-files.md#what-a-sync-makes-durable) a store into a shared mapping."
+          "The seed decides [addresses](nodes.md#threads-and-time). In code, `rdrand` and `cpuid` are replaced. "
+          + "[A power loss can undo](nodes.md#what-a-sync-makes-durable) a store into a shared mapping."
       ),
       SystemCall(
         "mprotect", [.address, .long, .bits], probe: "shared_mapping",

@@ -134,7 +134,7 @@ extension CallTable {
   ) -> [SystemCall] {
     let probe: String = "extended_attributes"
     let note: String =
-      "A server's disk [keeps and journals them](node-files.md#extended-attributes)."
+      "A server's disk [keeps and journals them](nodes.md#limits-of-the-files)."
     // A snapshot compares the real extended attributes of all files that have a name.
     let unrestored: UnrestoredState = .ofNode("extended attributes on a deleted file") {
       let path: Location = path($0)

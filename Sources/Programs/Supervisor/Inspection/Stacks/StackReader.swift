@@ -16,24 +16,18 @@ final class StackReader {
     "/libsanitizer/",
   ]
 
-  private let root: String
-  private let code: [Mapping]
+  private let code: MappedCode
   /// The frames already looked up, by return address, since the threads of a pool have the same stacks.
   private var known: [Int: [ThreadPlace.Frame]] = [:]
 
-  init(of thread: TracedThread) {
-    root = "/proc/\(thread.identifier)/root"
-    code = ProcessFile("maps", of: thread.identifier).mappings(onlyShared: false)
-      .filter { $0.isExecutable && $0.path.hasPrefix("/") }
-  }
+  init(of thread: TracedThread) { code = MappedCode(of: thread) }
 
   /// The stack frames in the program's own code of a thread that is blocked in a system call, the innermost first.
   func frames(of thread: TracedThread) -> [ThreadPlace.Frame] {
     var (next, found): (StackFrame?, [ThreadPlace.Frame]) = (StackFrame(thread.registers), [])
     for _ in 0..<Self.mostFrames {
-      guard let frame = next.take(),
-        let part = code.first(where: { $0.addresses.contains(frame.address) }),
-        let descriptor = Descriptor.open(root + part.path, flags: O_RDONLY)
+      guard let frame = next.take(), let part = code.part(at: frame.address),
+        let descriptor = code.open(part)
       else { break }
       let offset: Int = frame.address - part.addresses.lowerBound + part.offset
       CodeFile.reading(descriptor) { file in
@@ -49,14 +43,11 @@ final class StackReader {
   /// The name of the global variable that contains an address, and the address's offset in it.
   func variable(at address: Int) -> (name: String, distance: Int)? {
     // The data of a file follow its code, and the last of them are anonymous memory.
-    guard let part = code.last(where: { $0.addresses.lowerBound <= address }),
-      let descriptor = Descriptor.open(root + part.path, flags: O_RDONLY)
+    guard let part = code.parts.last(where: { $0.addresses.lowerBound <= address }),
+      let descriptor = code.open(part)
     else { return nil }
     let names: [(name: String, distance: Int)]? = CodeFile.reading(descriptor) { file in
-      guard let offset = file.code.first?.lowerBound, let start = file.address(of: offset) else {
-        return []
-      }
-      return file.names(around: address - part.addresses.lowerBound + part.offset - offset &+ start)
+      part.bias(of: file).map { file.names(around: address &- $0) } ?? []
     }
     return names?.first.map { (Self.readable($0.name, local: "static"), $0.distance) }
   }

@@ -24,8 +24,8 @@ struct RepeatedWrite {
   /// The requests that a server sent to other servers, such as its database, around the two duplicate writes that it
   /// made for a test's retried request.
   let work: [CapturedMessage]
-  /// The second of two identical write requests, such as an `INSERT`, that a server sent because a test retried.
-  let write: CapturedMessage
+  /// The two identical write requests, such as an `INSERT`, that a server sent because a test retried.
+  let writes: [CapturedMessage]
 
   /// The repeated writes of a failed test; none if its last request failed, since that is then the likelier cause.
   static func all(in story: ServerStory) -> [RepeatedWrite] {
@@ -64,8 +64,8 @@ struct RepeatedWrite {
     let early: [CapturedMessage] = read.filter { $0.received ?? first < first }
     guard read.count > 1 else { return nil }
     let between: [CapturedMessage] = asked.filter { first < $0.sent && $0.sent <= second }
-    (tries, write) = (
-      early.suffix(Self.attemptsShown) + read.dropFirst(early.count).suffix(1), same[1]
+    (tries, writes) = (
+      early.suffix(Self.attemptsShown) + read.dropFirst(early.count).suffix(1), [same[0], same[1]]
     )
     work =
       asked.filter { $0.sent <= first }.suffix(Self.workBeforeFirst) + between.prefix(1)
@@ -73,7 +73,7 @@ struct RepeatedWrite {
   }
 
   /// Whether a request is a write that took effect: it was read and not refused, and any transaction of it committed.
-  static func hasWritten(_ request: CapturedMessage, in run: CapturedRun) -> Bool {
+  private static func hasWritten(_ request: CapturedMessage, in run: CapturedRun) -> Bool {
     request.meaning.effect == .accumulates && run.completion(of: request) != nil
   }
 }

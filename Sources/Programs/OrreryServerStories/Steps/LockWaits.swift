@@ -7,54 +7,43 @@ import ProtocolKit
 /// Finds what a stuck client waits for at its server, and who put it there: the holder of a lock, or a cycle of waits.
 ///
 /// It follows the key in a client's last request back to the exchange that created or last acquired that key.
-struct Contention: Mechanism {
-  /// How many characters of a key's end are quoted; a lock's znode ends in its sequence number.
-  private static let nameLength: Int = 24
-  /// How many requests a failure report lists as evidence below its description of which client waits for which.
-  private static let mostEvents: Int = 8
+struct LockWaits {
   /// How long after setting its last watch on a key a test must fail to count as having timed out waiting.
   private static let longWatch: Nanoseconds = .seconds(10)
   /// Among how many of a client's last requests a listing of a lock's znodes must be to count as polling for the lock.
   private static let recentRequests: Int = 8
   /// How many further requests of the lock's holder are shown, to reveal why it does not release the lock.
   private static let ownerRequests: Int = 5
-  /// How long a chain of clients that wait for one another is followed; one sentence has to name them all.
+  /// How long a chain of clients that wait for one another is followed.
   private static let longestChain: Int = 4
 
-  let story: ServerStory
+  /// Each waiting request, and the one that has made what it waits for.
+  private(set) var chain: [CapturedMessage] = []
+  /// What the last holder has sent after that.
+  private(set) var followUp: [CapturedMessage] = []
+  private let story: ServerStory
 
-  var links: [Story.Link] {
+  private var run: CapturedRun { story.run }
+
+  init(in story: ServerStory) {
+    self.story = story
     guard let node = story.failure.nodes.first, story.failure.isLiveness || hasTimedOut(node),
       story.failure.waits.allSatisfy({ $0.stuckConnections.allSatisfy { !$0.flow.isDropped } })
-    else { return [] }
+    else { return }
     let end: Moment = story.failure.waits.first?.survey.moment ?? story.end
-    var (wait, events, chain): (CapturedMessage?, [Step], [String]) = (
-      wait(among: run.requests[node].filter { $0.sent < end }), [], []
-    )
-    var known: Set<Int> = []
-    while let request = wait, chain.count < Self.longestChain,
-      known.insert(request.sent.serial).inserted,
+    var next: CapturedMessage? = wait(among: run.requests[node].filter { $0.sent < end })
+    while let request = next, chain.count < 2 * Self.longestChain,
+      !chain.contains(where: { $0 === request }),
       let name = request.firstChild ?? request.subject,
       let origin = origin(of: name, before: request), !isNotified(after: request, about: name)
     {
-      let (waiter, owner): (NodeID, NodeID) = (NodeID(request.sender), NodeID(origin.sender))
-      let isUnread: Bool = origin.reply?.received == nil
-      chain.append(
-        "\(waiter) waits on `\(name.suffix(Self.nameLength))`, which comes from "
-          + (waiter == owner ? "a request of its own" : "a request of \(owner)")
-          + (isUnread ? " whose reply it never read" : ""))
-      events += [origin, request].map { ($0.sent, story.words(for: $0)) }
-      let next: CapturedMessage? = self.wait(
-        among: run.requests[origin.sender].filter { origin.sent < $0.sent && $0.sent < end })
-      wait = isUnread || next?.setsWatch != true ? nil : next
-      if wait == nil { events += followUp(of: origin) }
+      let later: [CapturedMessage] = run.requests[origin.sender].filter {
+        origin.sent < $0.sent && $0.sent < end
+      }
+      (chain, followUp) = (chain + [request, origin], Array(later.prefix(Self.ownerRequests)))
+      next =
+        origin.reply?.received == nil ? nil : wait(among: later).flatMap { $0.setsWatch ? $0 : nil }
     }
-    guard !chain.isEmpty else { return [] }
-    let cycle: String =
-      wait.map { known.contains($0.sent.serial) && chain.count > 1 } == true
-      ? ". That is a cycle" : ""
-    let lines: [Step] = events.grouped { [$0.moment.event, $0.moment.serial] }.map { $0[0] }
-    return [link(chain.joined(separator: "; ") + cycle, events: lines.suffix(Self.mostEvents))]
   }
 
   /// Whether the sender of a watch has read the notification for it.
@@ -107,13 +96,6 @@ struct Contention: Mechanism {
     return mentions.last {
       $0.isRequest && $0.shape == request.shape && $0.reply?.text ?? refusal.text != refusal.text
     }
-  }
-
-  /// The report entries for the requests that a client sent after `origin`, by which it took a lock or key that other
-  /// clients wait for.
-  private func followUp(of origin: CapturedMessage) -> [Step] {
-    run.requests[origin.sender].lazy.filter { origin.sent < $0.sent }.prefix(Self.ownerRequests)
-      .map { ($0.sent, story.words(for: $0)) }
   }
 }
 

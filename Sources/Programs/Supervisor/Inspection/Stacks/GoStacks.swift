@@ -1,0 +1,126 @@
+#if os(Linux)
+import OrreryBase
+import OrreryLinux
+import OrreryPlatform
+
+/// Unwinds the stack of a goroutine by the tables of `pclntab`, which even a stripped program has.
+struct GoStacks {
+  /// What the tables say about one return address.
+  private struct Place {
+    /// Nil at the end of a stack.
+    let size: Int?
+    let frames: [RuntimeFrame]
+  }
+
+  private static let mostFrames: Int = 64
+  /// These begin a stack or switch to another, so no return address lies above them.
+  private static let roots: Set<String> = [
+    "runtime.goexit", "runtime.mstart", "runtime.systemstack", "runtime.morestack", "runtime.mcall",
+    "runtime.asmcgocall", "runtime.rt0_go",
+  ]
+
+  private let code: MappedCode
+  private let part: Mapping
+  private let (start, base): (Int, Int)
+  private let trees: [Int]
+  private var known: [Int: Place] = [:]
+
+  /// Nil unless the thread is stopped in the code of a Go program.
+  init?(of thread: TracedThread, in code: MappedCode) {
+    guard let part = code.part(at: thread.registers.instruction),
+      let (start, base, trees) = code.reading(
+        part, work: { GoFunctions.find(in: $0).map { ($0.start, $1, $0.possibleTreeBases) } })
+    else { return nil }
+    (self.code, self.part, self.start, self.base, self.trees) = (code, part, start, base, trees)
+  }
+
+  /// The innermost frame comes first.
+  mutating func frames(of thread: TracedThread) -> [RuntimeFrame] {
+    var (next, found): (StackFrame?, [RuntimeFrame]) = (StackFrame(thread.registers), [])
+    for _ in 0..<Self.mostFrames {
+      guard let frame = next, let place = known[frame.address] ?? place(at: frame.address) else {
+        break
+      }
+      known[frame.address] = place
+      found += place.frames
+      next = place.size.flatMap { frame.caller(ofGoFrame: $0) { thread.read(Pointer($0)) } }
+    }
+    return found
+  }
+
+  private func place(at address: Int) -> Place? {
+    guard part.addresses.contains(address) else { return nil }
+    let offset: Int = address - part.addresses.lowerBound + part.offset
+    return code.reading(part) { file in
+      guard let table = GoFunctions(at: start, in: file),
+        let (function, record) = table.function(at: offset, from: base)
+      else { return nil }
+      let distance: Int = offset - function.offset
+      return Place(
+        size: Self.roots.contains(function.name)
+          ? nil : table.value(of: record &+ 12, at: distance),
+        frames: table.frames(of: function.name, record: record, at: distance, trees: trees))
+    }
+  }
+}
+
+extension GoFunctions {
+  /// The words of the runtime's `moduledata` of which one is `gofunc`, depending on the release.
+  private static let treeWords: Range<Int> = 38..<46
+  /// The version byte of the tables of Go 1.18 and 1.19; later ones have a further field in each record.
+  private static let version118: Int = 0xf0
+
+  /// The offsets from which the trees of inlined calls may count; empty before Go 1.18, and with `-buildmode=pie`.
+  ///
+  /// `moduledata` begins with the address of the table.
+  fileprivate var possibleTreeBases: [Int] {
+    guard width == 4, let address = file.address(of: start) else { return [] }
+    let pointer: [UInt8] = withUnsafeBytes(of: address, Array.init)
+    return file.occurrences(of: pointer, in: file.bytes.indices).flatMap { module in
+      Self.treeWords.compactMap { file.offset(of: file.number(Int.self, at: module + 8 * $0)) }
+    }
+  }
+
+  fileprivate func value(of table: Int, at distance: Int) -> Int {
+    field(table) == 0 ? -1 : runs(at: table, through: distance).last?.value ?? -1
+  }
+
+  /// The calls that are inlined at an instruction, and then its own function; empty if they cannot be told apart.
+  fileprivate func frames(of name: String, record: Int, at distance: Int, trees: [Int])
+    -> [RuntimeFrame]
+  {
+    let tables: Int =
+      record &+ (width == 4 && file.number(UInt8.self, at: start) != Self.version118 ? 40 : 36)
+    let count: Int = field(record &+ 24)
+    let index = { (distance: Int) -> Int in count > 2 ? value(of: tables &+ 8, at: distance) : -1 }
+    guard index(distance) >= 0 else { return [frame(name, record: record, at: distance)] }
+    let isOld: Bool = tables == record &+ 36
+    for base in trees {
+      var (all, next): ([RuntimeFrame], Int) = ([], distance)
+      while case let own = index(next), own >= 0 {
+        let entry: Int = base &+ field(tables &+ 4 * count &+ 12) &+ own &* (isOld ? 20 : 16)
+        let parent: Int = field(entry &+ (isOld ? 16 : 8))
+        // A call comes after its caller in the tree, which rules out a wrong base.
+        guard let inlined = self.name(at: field(entry &+ (isOld ? 12 : 4))), inlined.contains("."),
+          parent > 0, runs(at: record &+ 20, through: parent).last?.end ?? 0 > parent,
+          index(parent) < own
+        else { break }
+        all.append(frame(inlined, record: record, at: next))
+        next = parent
+      }
+      if index(next) < 0 { return all + [frame(name, record: record, at: next)] }
+    }
+    return []
+  }
+
+  private func frame(_ name: String, record: Int, at distance: Int) -> RuntimeFrame {
+    let path: String = path(value(of: record &+ 16, at: distance), of: record)
+    let isOfModule: Bool = path.contains("@v") || path.contains("/vendor/")
+    let isOwn: Bool = Self.ownPackage(of: name) != nil && path.hasSuffix(".go")
+    return RuntimeFrame(
+      function: String(name.dropFirst(name.prefix { $0 != "[" }.folderPrefix.count)),
+      file: path.fileName, line: value(of: record &+ 20, at: distance),
+      owner: !isOwn ? .runtime : isOfModule ? .package : .program)
+  }
+}
+#endif
