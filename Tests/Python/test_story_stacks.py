@@ -38,7 +38,7 @@ def test_python(lab):
     check_stacks(lab, [*PYTHON, "teller.py"], ["tell", "tell", "generator", "<module>"])
 
 
-@pytest.mark.parametrize("flags", [[], ["-ldflags=-s -w"]], ids=["whole", "stripped"])
+@pytest.mark.parametrize("flags", [[], ["-ldflags=-s -w"], ["-buildmode=pie"]], ids=["whole", "stripped", "pie"])
 def test_go(lab, flags):
     subprocess.run([tool("go"), "build", *flags, "-o", lab.folder / "teller", SOURCES / "teller.go"], check=True)
     check_stacks(lab, ["./teller"], ["main.tell", "main.inlined", "main.main"])

@@ -198,14 +198,16 @@ struct ServerStory {
       + "give it a time in nanoseconds of the monotonic clock."
     let dye: String? = marks.flatMap { marks in
       guard !marks.isEmpty else { return nil }
-      let transfer: Moment? = marks.dye.operation.map { run.calls[$0].begins }
-      let what: String =
-        transfer.map { "the amount of the transfer invoked at \(time($0))" }
-        ?? "the value \(marks.dye.number)"
+      let change: String =
+        switch marks.dye {
+        case .value(let number, let other): "\(other) for the value \(number)"
+        case .amounts(let places):
+          "one more in the transfer invoked at \(time(run.calls[places[0]].begins))"
+        }
       let reach: String =
         marks.parting.flatMap { $0 < end ? "only until \(time($0))" : nil } ?? "up to the violation"
       return
-        "A * marks bytes that differ in a rerun with \(marks.dye.other) for \(what); "
+        "A * marks bytes that differ in a rerun with \(change); "
         + "both runs make the same calls \(reach)."
         + (marks.otherTotal.map { " The wrong total is then \($0)." } ?? "")
     }

@@ -4,6 +4,7 @@ package import Exploration
 import Histories
 package import OrreryCapture
 import ProtocolKit
+import Supervisor
 import Terminal
 package import Reporting
 
@@ -99,20 +100,31 @@ extension ServerStory {
     }
   }
 
-  /// Dyes the first write; of several transfers, the first whose amount changes the wrong total.
+  /// Dyes the first write; if that leaves a wrong total as it is, bisects the others for a transfer that changes it.
   private mutating func follow(oneOf writes: [CapturedRun.Call], by reruns: StoryReruns) {
-    var chosen: (write: CapturedRun.Call, marks: DyeMarks?)? = writes.first.map { ($0, nil) }
-    for write in writes {
-      guard let dye = run.dye(of: write), let (record, twin) = reruns.dyeing(omitted, dye) else {
-        break
-      }
-      var marks: DyeMarks = DyeMarks(of: dye, in: run, beside: twin)
+    func twin(with dye: Dye?) -> DyeMarks? {
+      guard let dye, let (record, capture) = reruns.dyeing(omitted, dye) else { return nil }
+      var marks: DyeMarks = DyeMarks(of: dye, in: run, beside: capture)
       marks.otherTotal = run.changedTotal(in: record, partingAt: marks.parting)
-      if chosen?.marks == nil || marks.otherTotal != nil { chosen = (write, marks) }
-      if marks.otherTotal != nil { break }
+      return marks
     }
-    if let chosen { include(chosen.write) }
-    marks = chosen?.marks
+    guard var chosen = writes.first else { return }
+    var found: DyeMarks? = twin(with: run.dye(of: chosen))
+    var rest: ArraySlice<CapturedRun.Call> =
+      found != nil && found?.otherTotal == nil ? writes.dropFirst() : []
+    while !rest.isEmpty {
+      let half: ArraySlice<CapturedRun.Call> = rest.prefix(max(1, rest.count / 2))
+      let marks: DyeMarks? = twin(with: .amounts(of: half.map(\.id.position)))
+      if marks?.otherTotal == nil {
+        rest = rest.dropFirst(half.count)
+      } else if half.count > 1 {
+        rest = half
+      } else {
+        (chosen, found, rest) = (half[half.startIndex], marks, [])
+      }
+    }
+    include(chosen)
+    marks = found
   }
 
   private mutating func decode(by reruns: StoryReruns) {

@@ -42,14 +42,10 @@ package struct Instruments: @unchecked Sendable {
   package var stalls: [UInt64: RawDuration]?
 }
 
-/// The change of one written number in a rerun, so that all bytes which then differ depend on that number.
-package struct Dye: Equatable, Sendable {
-  package let number: Int64
-  package let other: Int64
-  /// The place in the history of a transfer, whose amount others have too; nil for a value that is written only once.
-  package let operation: Int?
-
-  package init(from number: Int64, to other: Int64, in operation: Int?) {
-    (self.number, self.other, self.operation) = (number, other, operation)
-  }
+/// The change of a written number in a rerun, so that all bytes which then differ depend on that number.
+package enum Dye: Equatable, Sendable {
+  /// For a value that is written only once.
+  case value(Int64, other: Int64)
+  /// Raises by one the amounts of the transfers at these places in the history.
+  case amounts(of: [Int])
 }

@@ -111,7 +111,7 @@ package struct SarifReport: Encodable {
     Rule(
       id: name, shortDescription: Text(text: "A run violates \(name)."),
       fullDescription: Text(
-        text: "A deterministic simulation of this scenario violates \(name). "
+        text: "A deterministic simulation violates \(name). "
           + "Runs with the same likely cause are one result."),
       help: Text(
         text: "The command at the end of the message repeats the run and explains the violation."))

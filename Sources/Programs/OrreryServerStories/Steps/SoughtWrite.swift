@@ -10,8 +10,8 @@ import Supervisor
 ///
 /// A wrong choice makes the story unhelpful, and not false.
 extension CapturedRun {
-  /// How many transfers are tried; each takes a run.
-  private static let mostTransfers: Int = 4
+  /// Among how many transfers the broken one is sought; each halving takes a run.
+  private static let mostTransfers: Int = 33
 
   /// Empty if the finding is about no single write; `fault` is when the deciding fault has struck.
   ///
@@ -49,9 +49,9 @@ extension CapturedRun {
   /// Nil if Orrery has not chosen the number of a write.
   func dye(of write: Call) -> Dye? {
     guard !isAboutTestHistory, !isServer(write.node) else { return nil }
-    if let amount = write.amount { return Dye(from: amount, to: amount + 1, in: write.id.position) }
+    if write.amount != nil { return .amounts(of: [write.id.position]) }
     guard let number = write.number, write.function != "submit" else { return nil }
-    return Dye(from: number, to: (calls.compactMap(\.number).max() ?? number) + 1, in: nil)
+    return .value(number, other: (calls.compactMap(\.number).max() ?? number) + 1)
   }
 
   /// The transfers since the last right read that may have broken a read, those of the missing amount first.

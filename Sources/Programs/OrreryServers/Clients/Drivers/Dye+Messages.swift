@@ -10,12 +10,19 @@ extension Dye {
   private static let resultFields: [String] = ["value", "messages", "element", "elements", "msgs"]
 
   func applied(toRequest body: JSON, ofOperation position: Int) -> JSON {
-    guard let operation else { return body.replacing(number, with: other, in: Self.valueFields) }
-    return position == operation ? body.replacing(number, with: other, in: ["amount"]) : body
+    switch self {
+    case .value(let number, let other):
+      return body.replacing(number, with: other, in: Self.valueFields)
+    case .amounts(let operations):
+      guard operations.contains(position), case .scalar(.integer(let amount))? = body["amount"]
+      else { return body }
+      return body.replacing(amount, with: amount + 1, in: ["amount"])
+    }
   }
 
   func removed(fromReply reply: JSON) -> JSON {
-    operation == nil ? reply.replacing(other, with: number, in: Self.resultFields) : reply
+    guard case .value(let number, let other) = self else { return reply }
+    return reply.replacing(other, with: number, in: Self.resultFields)
   }
 }
 

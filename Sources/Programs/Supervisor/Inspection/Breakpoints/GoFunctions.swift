@@ -23,7 +23,8 @@ struct GoFunctions {
   /// The file offsets of the `pclntab`'s subtables.
   ///
   /// Before Go 1.16 there is no table of compilation units, and all references count from the start of the `pclntab`.
-  private let (names, paths, values, records, index): (Int, Int, Int, Int, Int)
+  let names: Int
+  private let (paths, values, records, index): (Int, Int, Int, Int)
   private let units: Int?
 
   /// All functions of a Go program; empty for any other file.

@@ -70,16 +70,19 @@ extension GoFunctions {
   /// The version byte of the tables of Go 1.18 and 1.19; later ones have a further field in each record.
   private static let version118: Int = 0xf0
 
-  /// The offsets from which the trees of inlined calls may count; empty before Go 1.18, and with `-buildmode=pie`.
+  /// The offsets from which the trees of inlined calls may count; empty before Go 1.18.
   ///
-  /// `moduledata` begins with the address of the table.
+  /// `moduledata` begins with the addresses of the table and of its names, unless a linker has left them to the loader.
   fileprivate var possibleTreeBases: [Int] {
-    guard width == 4, let address = file.address(of: start) else { return [] }
-    let pointer: [UInt8] = withUnsafeBytes(of: address, Array.init)
-    return file.occurrences(of: pointer, in: file.bytes.indices).flatMap { module in
+    guard width == 4, let table = file.address(of: start), let names = file.address(of: names)
+    else { return [] }
+    let head: [UInt8] = [table, names].withUnsafeBytes(Array.init)
+    return file.occurrences(of: head, in: file.bytes.indices).flatMap { module in
       Self.treeWords.compactMap { file.offset(of: file.number(Int.self, at: module + 8 * $0)) }
     }
   }
+
+  private var isOld: Bool { width == 8 || file.number(UInt8.self, at: start) == Self.version118 }
 
   fileprivate func value(of table: Int, at distance: Int) -> Int {
     field(table) == 0 ? -1 : runs(at: table, through: distance).last?.value ?? -1
@@ -89,28 +92,40 @@ extension GoFunctions {
   fileprivate func frames(of name: String, record: Int, at distance: Int, trees: [Int])
     -> [RuntimeFrame]
   {
-    let tables: Int =
-      record &+ (width == 4 && file.number(UInt8.self, at: start) != Self.version118 ? 40 : 36)
-    let count: Int = field(record &+ 24)
+    let (tables, count): (Int, Int) = (record &+ (isOld ? 36 : 40), field(record &+ 24))
     let index = { (distance: Int) -> Int in count > 2 ? value(of: tables &+ 8, at: distance) : -1 }
     guard index(distance) >= 0 else { return [frame(name, record: record, at: distance)] }
-    let isOld: Bool = tables == record &+ 36
     for base in trees {
+      let tree: Int = base &+ field(tables &+ 4 * count &+ 12)
       var (all, next): ([RuntimeFrame], Int) = ([], distance)
-      while case let own = index(next), own >= 0 {
-        let entry: Int = base &+ field(tables &+ 4 * count &+ 12) &+ own &* (isOld ? 20 : 16)
-        let parent: Int = field(entry &+ (isOld ? 16 : 8))
-        // A call comes after its caller in the tree, which rules out a wrong base.
-        guard let inlined = self.name(at: field(entry &+ (isOld ? 12 : 4))), inlined.contains("."),
-          parent > 0, runs(at: record &+ 20, through: parent).last?.end ?? 0 > parent,
-          index(parent) < own
-        else { break }
+      // A call comes after its caller in the tree.
+      while case let own = index(next), own >= 0,
+        let (inlined, parent) = call(
+          at: tree &+ own &* (isOld ? 20 : 16), around: next, of: record), index(parent) < own
+      {
         all.append(frame(inlined, record: record, at: next))
         next = parent
       }
       if index(next) < 0 { return all + [frame(name, record: record, at: next)] }
     }
     return []
+  }
+
+  /// The function of an entry in a tree, and where it is called; nil if the entry does not fit, as from a wrong base.
+  private func call(at entry: Int, around distance: Int, of record: Int) -> (
+    name: String, parent: Int
+  )? {
+    let (lines, parent): (Int, Int) = (record &+ 20, field(entry &+ (isOld ? 16 : 8)))
+    guard let name = name(at: field(entry &+ (isOld ? 12 : 4))), name.contains("."),
+      runs(at: lines, through: parent).last?.end ?? 0 > parent
+    else { return nil }
+    // An old entry has the line of its call; a later one has three bytes of padding, and its function's first line.
+    let fits: Bool =
+      isOld
+      ? field(entry &+ 8) == value(of: lines, at: parent)
+      : field(entry) < 256
+        && (1...max(1, value(of: lines, at: distance))).contains(field(entry &+ 12))
+    return fits ? (name, parent) : nil
   }
 
   private func frame(_ name: String, record: Int, at distance: Int) -> RuntimeFrame {
