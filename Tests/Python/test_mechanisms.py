@@ -131,7 +131,7 @@ def test_a_subscription_that_is_not_renewed(lab):
     client = CLIENT + """first = peer
 ask("SUBSCRIBE", "news"), time.sleep(4), insist("GET", "mode"), peer is first or os.read(os.pipe()[0], 1)"""
     text = steps(lab, {"store": STORE}, client, [fault("connection-reset", "store")])
-    assert text.count("sends n1:7000 `SUBSCRIBE news`") == 1 and "has tried to connect 1 time" in text, text
+    assert text.count("sends n1:7000 `SUBSCRIBE news`") == 1 and "has opened 1 connection" in text, text
 
 
 def test_a_lock_whose_ticket_was_never_read(lab):

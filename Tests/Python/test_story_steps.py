@@ -222,4 +222,4 @@ def test_the_transfer_that_breaks_a_total_is_found_by_its_dye(lab, seed):
     lab.write("s.json5", json.dumps({**settings, "faults": {}}))
     text = lab.orrery(f"replay s.json5@{seed} --allow-scenario", 1, **PATH)
     broken, amount = re.search(r"logs: broken: (amount (\d), from \d, to \d)", text).groups()
-    assert f"invokes transfer ({broken})" in text and f"The wrong total is then {2 * int(amount) + 2}." in text, text
+    assert f"invokes transfer ({broken})" in text and f"The total is then {2 * int(amount) + 2}." in text, text

@@ -541,10 +541,10 @@ consumers("a consumer is replaced while it is paused",
 # are only looked up in the source.
 CLAIMS = [
     # ServerStory+Failure
-    ("has not tried to connect", "client gives up", "client reconnects", "store is down for a while"),
-    ("Since F1, n2 has not", "app reports the error", "app reconnects, and reports the error"),
+    ("has opened no connection", "client gives up", "client reconnects", "store is down for a while"),
+    ("Since F1, n2 has opened no", "app reports the error", "app reconnects, and reports the error"),
     (" in vain", "store is down for a while", "connections are accepted, but not answered"),
-    ("In this run, n2 has tried to connect", "each fault leaks a socket", "one fault ends the service"),
+    ("In this run, n2 has opened", "each fault leaks a socket", "one fault ends the service"),
     ("and gets ECONNREFUSED (", "store stops listening", "client reconnects"),
     ("its last success before the failure", "driver hangs", "driver retries what never arrived"),
     (", which hangs", "driver hangs", "driver fails without asking"),
@@ -599,7 +599,7 @@ STEPS = {
     "app repeats a write": r"`RPUSH charges 41` -> `OK`, a reply that n2 never reads in \w+ \(app.py:\d+\)"
                            r" … `RPUSH charges 41` -> `OK` in answer \(app.py",
     "app swallows the error": r"`RPUSH orders 41` -> `DONE` … n2 uses its connection to n1:7000, and gets ECONNRESET",
-    "client reconnects": r"`SUBSCRIBE news` -> `OK` … ECONNRESET … `GET mode` … has tried to connect 1 time",
+    "client reconnects": r"`SUBSCRIBE news` -> `OK` … ECONNRESET … `GET mode` … has opened 1 connection",
     "driver polls for ever": r"invokes add \d+, which hangs … n2 sends n1:7000 `GET mode` -> `OK` in perform",
     "a consumer commits first": r"n3 sends n1:7000 `Fetch` … n3 sends n1:7000 `OffsetCommit` … F1 crashes n3",
     "a consumer commits last": r"`RPUSH ledger pay-4f2a` … F1 crashes n3 … `Fetch` … `RPUSH ledger pay-4f2a`",

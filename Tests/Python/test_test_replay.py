@@ -2,6 +2,7 @@
 import json
 import re
 import shutil
+import subprocess
 
 import pytest
 
@@ -38,6 +39,7 @@ def test_the_answer_comes_first_and_nothing_is_about_clusters(lab):
     assert "also is broken failed" in text and "tests 2 failed, 1 passed, 1 skipped" in text
     for word in "properties", "NODES", "faults", "PICTURE", "WHY THIS IS WRONG", "IN SHORT":
         assert word not in text
+    text = replay(lab, TAP, "--verbose")
     assert "test-passes" in lab.orrery(re.search(r"events orrery (.*--log)", text)[1], 1, PATH=PATH)
 
 
@@ -75,7 +77,7 @@ def test_a_test_that_did_not_end_is_told_as_such(lab, end, reason):
     text = replay(lab, f"""trap - EXIT
         echo "Test Suite 'All tests' started at 2026-01-01 00:00:00.000"
         echo "Test Case 'Shop.testPays' started at 2026-01-01 00:00:00.000"
-        echo THE-END; {end}""", "--test Shop.testPays")
+        echo THE-END; {end}""", "--verbose --test Shop.testPays")
     assert "FAIL Shop.testPays began and did not end" in text and reason in text, text
     scenario = re.search(r"events orrery (replay .*) --log", text)[1]
     assert re.search(r"IN SHORT .* Shop.testPays,? (which )?began and did not end", lab.orrery(scenario, 1, PATH=PATH))
@@ -143,3 +145,18 @@ class T(unittest.TestCase):
     ("--replay 1 --as F-71fcc25b-v1 --stalls none", "has already decided what --stalls would")])
 def test_a_bad_name_of_a_run_is_refused(lab, options, words):
     assert words in lab.orrery(f"test {options} -- true", 64, PATH=PATH)
+
+
+@pytest.mark.parametrize("command", ["/bin/false", "./race", "/usr/bin/python3 -c 'import os; os.read(os.pipe()[0], 1)'"])
+def test_the_text_names_no_node_and_no_scenario(lab, command):
+    lab.write("race.c", """#include <pthread.h>
+#include <unistd.h>
+volatile int done;
+void *work(void *unused) { done = 1; return unused; }
+int main(void) { pthread_t thread; pthread_create(&thread, 0, work, 0); usleep(1000); return !done; }
+""")
+    subprocess.run(["gcc", "-g", "-pthread", "-o", "race", "race.c"], cwd=lab.folder, check=True)
+    summary = lab.orrery(f"test --runs 12 --seed 1 --control off -- {command}", 1, PATH=PATH)
+    replay = re.search(r"orrery (test [^/]*?--replay .*? --) ", summary)[1]
+    text = summary + lab.orrery(f"{replay} {command}", 1, PATH=PATH)
+    assert not re.search(r"\bn1\b|scenario|json5", text), text

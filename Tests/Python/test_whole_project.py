@@ -174,7 +174,7 @@ def test_strict_makes_errors_failures(shop):
 @pytest.mark.parametrize("mistake, label, cause, step", [
     ("retry", "wrong", "at store", "ADD"),
     ("swallow", "wrong", "at store", "gets ECONNRESET|never reads"),
-    ("stuck", "fails", "at store", "n2 has not tried to connect")])
+    ("stuck", "fails", "at store", "n2 has opened no connection")])
 def test_a_mistake_is_found_with_its_fault_and_its_story(shop, mistake, label, cause, step):
     output = run(shop, f"{FAULTS} --seed 1 --runs 4", 1, MISTAKE=mistake)
     assert re.search(rf"job\) {label} test_", output) and re.search(rf"cause: [a-z-]+ {cause}", output)

@@ -92,6 +92,10 @@ struct CapturedRun {
   /// Whether the run has only one node, which then needs no name.
   var isAlone: Bool { record.world.cluster.nodeCount == 1 }
 
+  func title(of node: Int) -> String {
+    isAlone && !isServer(node) ? "the command" : "\(NodeID(node))"
+  }
+
   func isServer(_ node: Int) -> Bool { node < record.world.cluster.serverCount }
 
   func role(of node: Int) -> String {

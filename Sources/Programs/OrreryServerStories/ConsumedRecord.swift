@@ -16,8 +16,6 @@ struct ConsumedRecord {
   /// A shorter word of an assertion may occur in any record.
   private static let shortestName: Int = 5
 
-  /// What the assertion calls it, such as `payment-7f3a` or `order 7`.
-  let name: String
   /// The replies to `Fetch` that brought it to a consumer, in order.
   let deliveries: [CapturedMessage]
   let writes: [Write]
@@ -35,16 +33,14 @@ struct ConsumedRecord {
         && run.role(of: $0.sender) != run.role(of: $0.recipient)
     }
     let words: [Substring] = assertion.split { !$0.isLetter && !$0.isNumber && !"-_".contains($0) }
-    var names: [(name: String, isIn: (CapturedMessage) -> Bool)] =
+    var names: [(CapturedMessage) -> Bool] =
       words.filter { $0.count >= Self.shortestName && $0.contains(where: \.isNumber) }.map { word in
-        (String(word), { $0.bytes.has(word: Array(word.utf8)) })
+        { $0.bytes.has(word: Array(word.utf8)) }
       }
-    if let clue { names.append(("\(clue.name)", { clue.name.isIn($0.text) })) }
-    guard let (name, isIn) = names.first(where: { fetched.contains(where: $0.isIn) }) else {
-      return nil
-    }
+    if let clue { names.append { clue.name.isIn($0.text) } }
+    guard let isIn = names.first(where: { fetched.contains(where: $0) }) else { return nil }
     let deliveries: [CapturedMessage] = fetched.filter(isIn)
-    (self.name, self.deliveries) = (name, deliveries)
+    self.deliveries = deliveries
     writes = run.capture.messages.compactMap { request in
       guard request.isRequest, request.sent < end, request.meaning.effect.mayWrite,
         let delivery = deliveries.last(where: {

@@ -35,9 +35,6 @@ struct Impact {
   /// Whether the fault ends processes.
   var stops: Bool { kind.has(.endsProcesses) }
 
-  /// Whether the fault can undo writes that were not synced, by a power loss or by dropping the pages of a failed sync.
-  var undoesWrites: Bool { member.fault.losesPower || kind == .syncError }
-
   /// When the fault first took effect.
   ///
   /// For a lasting fault that is its beginning, since some of its effects are recorded late.

@@ -32,8 +32,6 @@ enum QuoteLength {
   static let full: Int = 90
   /// The length for a message within a sentence that goes on to say what became of it.
   static let inSentence: Int = 60
-  /// The length for a request that only introduces its quoted reply.
-  static let beforeReply: Int = 50
   /// The length for a message that only has to be told apart from others.
   static let brief: Int = 40
 }

@@ -123,12 +123,12 @@ extension ServerStory {
     }
     guard !all.isEmpty, fault.moment < last else { return [] }
     let new: [CapturedFlow] = all.filter { isLeak || fault.moment < $0.history.opened }
-    let vain: Int = new.count { !$0.history.isEstablished }
+    let vain: Int = new.count { !$0.history.isEstablished && $0.history.end != nil }
     let tries: String =
       new.last.map {
-        "has tried to connect \(StoryWords.count(new.count, noun: "time"))"
-          + (vain == 0 ? "" : ", \(vain) in vain") + ", last at \(time($0.history.opened))"
-      } ?? "has not tried to connect"
+        "has opened \(StoryWords.count(new.count, noun: "connection")) to other nodes"
+          + (vain == 0 ? "" : ", \(vain) in vain") + ", the last at \(time($0.history.opened))"
+      } ?? "has opened no connection to another node"
     return [
       (
         last,
@@ -176,7 +176,7 @@ extension ServerStory {
   /// One timeline entry which says that a client failed all operations after its last success; empty if it did not.
   private var laterFailures: [Step] {
     guard failure.isLiveness, failure.hungCall == nil, let node = failure.nodes.first,
-      !run.isServer(node)
+      !run.isServer(node), run.capture.overflow == nil
     else { return [] }
     let later: [CapturedRun.Call] = run.calls.filter {
       $0.node == node && failure.period.lowerBound < $0.begins.instant
@@ -223,7 +223,8 @@ extension ServerStory {
         return count == 1 ? kind : "\(kind) (\(count) threads)"
       }
       let whose: String = rest.count < survey.threads.count ? "the other threads" : "the threads"
-      let threads: String = "\(whose) of \(NodeID(survey.node)) wait in \(Sentence.list(counted))"
+      let threads: String =
+        "\(whose) of \(run.title(of: survey.node)) wait in \(Sentence.list(counted))"
       return connections + (rest.isEmpty ? [] : [(survey.moment, threads)])
         + (stuckConnections.isEmpty ? abandonedRequest(of: survey.node) : [])
     }
@@ -254,13 +255,13 @@ extension ServerStory {
       }
       ?? "TCP never gives up on it, since it has nothing to retransmit and no keep-alive"
     return
-      "\(NodeID(survey.node)) \(verb) its connection \(peer)\(request ?? "")\(fate ?? ""). \(patience)"
+      "\(run.title(of: survey.node)) \(verb) its connection \(peer)\(request ?? "")\(fate ?? ""). \(patience)"
   }
 
   /// A timeline entry for the commonest request that a server sent until the failure and never again; empty if none.
   private func abandonedRequest(of node: Int) -> [Step] {
-    guard run.isServer(node) else { return [] }
-    var kinds: [String: (count: Int, last: CapturedMessage)] = [:]
+    guard run.isServer(node), run.capture.overflow == nil else { return [] }
+    var kinds: SortedMap<String, (count: Int, last: CapturedMessage)> = SortedMap()
     for request in run.requests[node] where request.role == .ordinary {
       let verb: String = Highlights.template(
         of: [request.operation, request.key].compactMap(\.self).joined(separator: " "))
@@ -290,6 +291,8 @@ extension FailedExchange {
     request?.reply.map { $0.received != nil && !$0.isError } == true
   }
 
-  /// The description of the failed request without numbers, which all retries of the request share.
-  fileprivate var shape: String { Highlights.template(of: words(to: QuoteLength.brief)) }
+  /// What all retries of the request share: its two ends, and its description without numbers.
+  fileprivate var shape: String {
+    "\(flow.key.client) \(flow.key.server) \(flow.key.ports[1]) " + Highlights.template(of: words(to: QuoteLength.brief))
+  }
 }

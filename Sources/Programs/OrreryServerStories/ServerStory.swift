@@ -209,7 +209,7 @@ struct ServerStory {
       return
         "A * marks bytes that differ in a rerun with \(change); "
         + "both runs make the same calls \(reach)."
-        + (marks.otherTotal.map { " The wrong total is then \($0)." } ?? "")
+        + (marks.otherTotal.map { " The total is then \($0)." } ?? "")
     }
     let rest: String =
       "Not shown: \(StoryWords.count(unshown, noun: "further step")) that replay --bundle marks."

@@ -5,7 +5,6 @@ import Histories
 package import OrreryCapture
 import ProtocolKit
 import Supervisor
-import Terminal
 package import Reporting
 
 /// The report on a failing run of real servers, from its events and what its programs sent, wrote and logged.
@@ -137,7 +136,7 @@ extension ServerStory {
     }
     for (message, text) in zip(unknown, reruns.decoding(bytes, run.capture) ?? [])
     where !text.isEmpty {
-      decoded[ObjectIdentifier(message)] = "\(PrintableText(run.capture.secrets.masking(text)))"
+      decoded[ObjectIdentifier(message)] = run.capture.printable(text)
     }
   }
 

@@ -36,7 +36,11 @@ package struct StoryReruns {
   func limited(to budget: RerunBudget) -> StoryReruns {
     var limited: StoryReruns = self
     if !budget.isThorough { limited.ablation = { _ in nil } }
-    if !budget.isThorough, budget.faultReruns == 0 { limited.dyeing = { _, _ in nil } }
+    if !budget.isThorough {
+      let twin: (([Int], Dye)) -> (RunRecord, RunCapture)? = Self.limit(
+        { [dyeing] in dyeing($0.0, $0.1) }, to: budget.faultReruns)
+      limited.dyeing = { twin(($0, $1)) }
+    }
     limited.omittingFaults = Self.limit(omittingFaults, to: budget.faultReruns)
     limited.allowingStalls = { [allowingStalls] in
       Self.limit(allowingStalls($0), to: budget.stallReruns)

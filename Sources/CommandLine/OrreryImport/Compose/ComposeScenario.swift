@@ -165,7 +165,7 @@ package struct ComposeScenario {
             preemption: true, timer_slack: true,
             // A campaign boots once for so many runs, which begin at a snapshot.
             runs_per_boot: 8,
-            // The memory of a service without a limit. Using more is a finding.
+            // The memory of a service without a limit. A run that needs more is undecided.
             memory_mib: \(ComposeService.usualMemory),
             \(furtherOptions)// Disk faults hit `disk` and the shared `volumes`. `files` are copies of yours.
             programs: \(Self.block(.object(of: servers.map { ($0.role, $0.keys) }), at: 6)),

@@ -72,7 +72,7 @@ extension ServerStory {
     let bytes: ArraySlice<UInt8> = run.capture.masked(act.bytes)
     let text: String? =
       act.line?.text ?? bytes.text
-    let frames: [String] = words.frames(of: act)
+    let frames: [String] = words.frames(of: act).map(run.capture.printable)
     return BundleLine.Act(
       kind: act.verb.rawValue, ns: act.moment.time, text: words.clause(for: act),
       peer: act.peer.map { "\(NodeID($0))" },

@@ -14,6 +14,8 @@ struct RequestLeads {
   private static let mostWork: Int = 6
   /// How many different requests are taken from the last ones of a failing node, and among how many.
   private static let (mostLast, mostExamined): (Int, Int) = (3, 200)
+  /// Two writes of a record show that it was stored twice.
+  private static let mostStores: Int = 2
   /// For how many failing nodes the last requests are taken.
   private static let mostNodes: Int = 2
 
@@ -85,7 +87,7 @@ struct RequestLeads {
   private mutating func follow(_ record: ConsumedRecord) {
     let stored: [ConsumedRecord.Write] = record.effectiveWrites.grouped(
       by: \.write.delivery.sent.serial
-    ).map(\.[0].write)
+    ).prefix(Self.mostStores).map(\.[0].write)
     var commits: [CapturedMessage] = []
     for delivery in [record.deliveries.first, record.deliveries.last].compactMap(\.self)
       + stored.map(\.delivery)

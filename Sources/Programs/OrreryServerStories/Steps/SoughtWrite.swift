@@ -69,7 +69,7 @@ extension CapturedRun {
         max(0, call.begins.time - turn, turn - last)
       )
     }
-    return Array(open.sorted { rank($0) < rank($1) }.prefix(Self.mostTransfers))
+    return Array(open.sorted { rank($0) < rank($1) }.prefix(read.operation.total ?? 0 == 0 ? 1 : Self.mostTransfers))
   }
 }
 

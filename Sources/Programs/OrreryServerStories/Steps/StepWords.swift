@@ -46,14 +46,15 @@ struct StepWords {
     let rest: Int = acts.count - shown.count
     let more: [String] =
       rest > 0 ? ["\(StoryWords.count(rest, noun: "further act")) of this step not shown"] : []
-    return "\(NodeID(step.node)) " + (clauses(for: shown) + more).joined(separator: "; ")
+    return "\(story.run.title(of: step.node)) "
+      + (clauses(for: shown) + more).joined(separator: "; ")
   }
 
   /// `copies` are further sends that differ from the act only in their addresses.
   func clause(for act: Act, copies: [Act] = []) -> String {
     let addresses: String = Sentence.list(([act] + copies).compactMap(\.sent?.address))
     return action(of: act, to: addresses) + (fate(of: act).map { " [\($0)]" } ?? "")
-      + (sites.site(in: frames(of: act)).map { " in \($0)" } ?? "")
+      + (sites.site(in: frames(of: act)).map { " in \(capture.printable($0))" } ?? "")
   }
 
   /// A message that goes to several peers in a row takes one clause.
@@ -191,6 +192,9 @@ struct StepWords {
 }
 
 extension RunCapture {
+  /// A program's own words, such as the name of a function, as a story may show them.
+  func printable(_ text: String) -> String { "\(PrintableText(secrets.masking(text)))" }
+
   /// A write or a message can begin or end within a secret, and masking knows such a part by an ellipsis beside it.
   func masked(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
     let dots: [UInt8] = Array("...".utf8)

@@ -28,10 +28,15 @@ struct GoStacks {
   /// Nil unless the thread is stopped in the code of a Go program.
   init?(of thread: TracedThread, in code: MappedCode) {
     guard let part = code.part(at: thread.registers.instruction),
-      let (start, base, trees) = code.reading(
-        part, work: { GoFunctions.find(in: $0).map { ($0.start, $1, $0.possibleTreeBases) } })
+      let (start, base, trees) = code.reading(part, work: Self.table)
     else { return nil }
     (self.code, self.part, self.start, self.base, self.trees) = (code, part, start, base, trees)
+  }
+
+  /// Nil before Go 1.18, whose tables have other layouts.
+  private static func table(in file: CodeFile) -> (start: Int, base: Int, trees: [Int])? {
+    guard let (table, base) = GoFunctions.find(in: file), table.width == 4 else { return nil }
+    return (table.start, base, table.possibleTreeBases)
   }
 
   /// The innermost frame comes first.
@@ -70,11 +75,11 @@ extension GoFunctions {
   /// The version byte of the tables of Go 1.18 and 1.19; later ones have a further field in each record.
   private static let version118: Int = 0xf0
 
-  /// The offsets from which the trees of inlined calls may count; empty before Go 1.18.
+  /// The offsets from which the trees of inlined calls may count.
   ///
   /// `moduledata` begins with the addresses of the table and of its names, unless a linker has left them to the loader.
   fileprivate var possibleTreeBases: [Int] {
-    guard width == 4, let table = file.address(of: start), let names = file.address(of: names)
+    guard let table = file.address(of: start), let names = file.address(of: names)
     else { return [] }
     let head: [UInt8] = [table, names].withUnsafeBytes(Array.init)
     return file.occurrences(of: head, in: file.bytes.indices).flatMap { module in
@@ -82,7 +87,7 @@ extension GoFunctions {
     }
   }
 
-  private var isOld: Bool { width == 8 || file.number(UInt8.self, at: start) == Self.version118 }
+  private var isOld: Bool { file.number(UInt8.self, at: start) == Self.version118 }
 
   fileprivate func value(of table: Int, at distance: Int) -> Int {
     field(table) == 0 ? -1 : runs(at: table, through: distance).last?.value ?? -1
