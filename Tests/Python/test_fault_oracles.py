@@ -216,3 +216,17 @@ def test_a_script_that_a_dockerfile_copies_to_the_init_folder_runs(lab):
     lab.write("create.sql", "CREATE DATABASE shop;")
     lab.orrery("test --with compose.yaml --runs 1 --control off -- psql -d shop -c SELECT",
                PATH=f"{lab.folder}/tools:/usr/bin")
+
+
+@pytest.mark.slow
+def test_the_default_time_gives_no_pass_while_requests_are_untested(library):
+    # One test gets one fault in a run, so these need thousands of runs.
+    library.write("test_shop.py", """import itertools, unittest
+from client import ask
+class Shop(unittest.TestCase):
+    def test_all(self):
+        for letters in itertools.product("ghijk", repeat=4):
+            ask("SET", "".join(letters), "7")
+""")
+    assert "requests untested; set a limit of your own" in run(library, "", 2)
+    assert "untested; set a limit" not in run(library, "--runs 2", 0)

@@ -748,7 +748,7 @@ for kind, (node, key, hitting, idle, body) in OVERLAPS.items():
 def test_of_two_overlapping_faults_of_one_kind_the_one_that_hit_is_named(told, kind, place):
     story = told(f"{kind} {place} of two hits")
     assert [entry["entry"] for entry in story["faults"]] == [place], prose(story)
-    assert "1 fault that struck nothing" in story["cause"]["text"]
+    assert "1 further fault that struck nothing" in story["cause"]["text"]
     assert "is needed, and enough" in story["cause"]["text"]
 
 

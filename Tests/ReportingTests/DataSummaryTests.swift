@@ -51,7 +51,7 @@ struct DataSummaryTests {
       lines(of: results.map { outcome([DataAnswer(.lost, is: $0)]) })
         == [
           "lost: \(words)",
-          "duplicated, reordered, stale: no separate check; a property may cover this",
+          "duplicated, reordered, stale: not counted; only the properties judge this",
         ])
   }
 

@@ -71,7 +71,7 @@ struct FaultTrials {
     if let name, check.isNeeded, let fewest = passing.min(by: { $0.count < $1.count }) {
       shown.append(
         Story.Trial(
-          "If the faults stop before \(name), it does not:", fails: false, replay: commands(fewest))
+          "Without \(name) and the later faults, the violation does not show:", fails: false, replay: commands(fewest))
       )
     }
     cause.trials = shown.isEmpty ? nil : shown
@@ -109,7 +109,7 @@ extension ServerStory {
       (others.count(where: \.hasStruck), "also struck"),
       (others.count { !$0.hasStruck }, "struck nothing"),
     ]
-    .filter { $0.0 > 0 }.map { "\(StoryWords.count($0, noun: "fault")) that \($1)" }
+    .filter { $0.0 > 0 }.map { "\(StoryWords.count($0, noun: "further fault")) that \($1)" }
     return counts.isEmpty ? nil : "Not shown: \(Sentence.list(counts))."
   }
 }

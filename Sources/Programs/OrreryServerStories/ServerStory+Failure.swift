@@ -261,15 +261,12 @@ extension ServerStory {
   /// A timeline entry for the commonest request that a server sent until the failure and never again; empty if none.
   private func abandonedRequest(of node: Int) -> [Step] {
     guard run.isServer(node), run.capture.overflow == nil else { return [] }
-    var kinds: SortedMap<String, (count: Int, last: CapturedMessage)> = SortedMap()
-    for request in run.requests[node] where request.role == .ordinary {
-      let verb: String = Highlights.template(
-        of: [request.operation, request.key].compactMap(\.self).joined(separator: " "))
-      kinds[verb] = ((kinds[verb]?.count ?? 0) + 1, request)
-    }
+    let kinds: [(count: Int, last: CapturedMessage)] = run.requests[node].filter { $0.role == .ordinary }
+      .grouped { Highlights.template(of: [$0.operation, $0.key].compactMap(\.self).joined(separator: " ")) }
+      .map { ($0.count, $0[$0.count - 1]) }
     let start: Instant = min(
       failure.period.lowerBound, named.first?.moment.instant ?? end.instant)
-    let given = kinds.values.filter {
+    let given = kinds.filter {
       $0.count >= Self.fewestRoutineRequests && start <= $0.last.sent.instant + Self.routineInterval
         && $0.last.sent.instant + Self.abandonedAfter < run.end.instant
     }

@@ -29,7 +29,7 @@ import Testing
     .needsAllFamilies,
     arguments: [
       ("run raft/steady", "stale none (checked by linearizable)"),
-      ("replay raft/steady@1", "lost, duplicated, reordered: no separate check"),
+      ("replay raft/steady@1", "lost, duplicated, reordered: not counted"),
       ("run dynamo/steady", "stale none (checked by linearizable)"),
       ("run dynamo/steady?check.always=[]", "stale not counted; allowed by versions: "),
       (

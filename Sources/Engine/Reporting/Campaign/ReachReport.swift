@@ -154,3 +154,11 @@ package struct ReachReport {
     return names.isEmpty ? [] : [PrintableText("\(heading): \(list)").description]
   }
 }
+
+extension CampaignResult {
+  /// How many of a suite's distinct requests have not had all their faults.
+  package var untestedRequests: Int {
+    let counts: [Outcome.NamedCount] = ReachTally.sums(of: judged.flatMap { $0.reached?.counts ?? [] })
+    return RequestTrial.coverage(by: counts).map { $0.writes + $0.reads - $0.testedWrites - $0.testedReads } ?? 0
+  }
+}

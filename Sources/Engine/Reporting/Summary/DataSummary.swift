@@ -99,7 +99,7 @@ package struct DataSummary {
     if !giving(.undecided).isEmpty { return row(nil, ["not ruled out; the check could not tell"]) }
     if !all.isEmpty { return row(nil, ["not exercised"]) }
     if hasUnrecordedRuns { return row(nil, ["not recorded"]) }
-    return row(nil, ["no separate check; a property may cover this"])
+    return row(nil, ["not counted; only the properties judge this"])
   }
 
   private func outlook(of damage: Harm.Damage, in absent: [Entry]) -> String {

@@ -75,22 +75,22 @@ struct StepChoice {
     take(
       (story.answers.compactMap(record.sender) + failing.suffix(1)).flatMap(lastHeard),
       by: .lastHeard)
+    for (place, rule) in rules where rule == .dyed || rule == .lost { take(sequel(of: place), by: rule) }
     takeLogs()
   }
 
-  /// The few steps to read first: the main requests, and those near the violation in which something was lost or late.
+  /// The few steps to read first: the main requests, and those about the violation in which something was lost or late.
+  ///
+  /// A lost write without dye is mostly another's, and no lead is better than a wrong one.
   func key(by words: StepWords) -> [Int] {
-    let near: [Int] = rules.filter { $1 != .log && $1 != .lastHeard }.map { $0.0 }
+    let near: [Int] = rules.filter { [.witness, .dyed, .sameID].contains($1) }.map { $0.0 }
     let with = { (isTelling: (Act) -> Bool) in
       near.filter { record.steps[$0].acts.contains(where: isTelling) }
     }
     let isOdd = { (act: Act) in act.verb != .sync && words.fate(of: act) != nil }
-    let odd: [Int] =
-      with { words.isDyed($0) && $0.loss != nil } + with { $0.loss != nil }
-      + with { words.isDyed($0) && isOdd($0) } + with(isOdd)
-    let all: [Int] =
-      leading + odd.withoutRepeats.prefix(Self.mostKeySteps - 1)
-      + story.answers.compactMap(record.sender)
+    let odd: [Int] = with { words.isDyed($0) && $0.loss != nil } + with { words.isDyed($0) && isOdd($0) } + with(isOdd)
+    let leads: [Int] = leading + odd.withoutRepeats.prefix(Self.mostKeySteps - 1)
+    let all: [Int] = leads.isEmpty ? [] : leads + story.answers.compactMap(record.sender)
     return Array(all.withoutRepeats.filter { rules[$0] != nil }.prefix(Self.mostKeySteps))
   }
 
@@ -154,6 +154,15 @@ struct StepChoice {
     guard sent.isEmpty else { return sent.compactMap(record.reader).filter { $0 <= last } }
     let later: ArraySlice<StepRecord.Step> = record.steps.prefix(last + 1).dropFirst(place + 1)
     return later.firstIndex { $0.node == record.steps[place].node }.map { [$0] } ?? []
+  }
+
+  /// The node's next change of a file after a step that ends in a sync, which another thread's step may have parted from it.
+  private func sequel(of place: Int) -> [Int] {
+    guard case .sync(_, let end?)? = record.steps[place].acts.last?.kind else { return [] }
+    return record.steps[(place + 1)...].lazy.enumerated()
+      .prefix { $1.moment.elapsed(since: end.moment) <= StepRecord.longestGap }
+      .filter { $1.node == record.steps[place].node && end.moment < $1.moment && $1.acts[0].file != nil }
+      .prefix(1).map { place + 1 + $0.offset }
   }
 
   private var lastStepsOfFailingServers: [Int] {

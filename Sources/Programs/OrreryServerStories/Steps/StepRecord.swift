@@ -20,7 +20,7 @@ struct StepRecord {
   }
 
   /// A node that does nothing for longer has waited; system calls take less, and a round trip takes more.
-  private static let longestGap: Nanoseconds = .microseconds(50)
+  static let longestGap: Nanoseconds = .microseconds(50)
 
   let steps: [Step]
   /// The places of the steps that have sent and read each message; only looked up.

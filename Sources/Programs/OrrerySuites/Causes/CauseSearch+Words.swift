@@ -110,7 +110,7 @@ extension CauseSearch {
     let length: String = StallLengths.words(for: held)
     return stalls.count == 1
       ? "a stall of \(length) \(place)"
-      : "\(stalls.count) stalls of \(length) in all, the longest \(place)"
+      : "\(stalls.count) stalls of \(length) in all, which the replay lists; the longest is \(place)"
   }
 
   /// A cause with the name of the smallest failing run, or with a whole seed if that run has no short name.

@@ -22,7 +22,7 @@ struct TestCampaign {
   private static let secondsOfCauses: TimeInterval = 52
   /// By this time such a campaign should have ended; until then it may complete its first round of variations.
   private static let secondsInAll: TimeInterval = 55
-  /// Under faults it goes on for so long while rounds are left, and its searches for causes end that much later too.
+  /// Under faults it goes on for so long while requests are untested, and its searches for causes end that much later too.
   private static let secondsOfRounds: TimeInterval = 120
   /// It has at least this many runs, however slow they are: a calm one, and three that try most variations.
   private static let leastRunsWithoutFaults: Int = 4
@@ -68,6 +68,7 @@ struct TestCampaign {
     var campaign: FinishedCampaign = try CampaignRunner.run(options(for: path), in: context)
     // The tests start after the boot, so few boots leave nothing about them untested.
     campaign.review.bootShortages = []
+    campaign.review.caveats += untestedRequests(in: campaign.review.result)
     if context.options.wantsJSON || context.options.wantsPlain {
       try CampaignReporter(campaign).write()
     } else {
@@ -79,12 +80,23 @@ struct TestCampaign {
     return campaign.exitCode
   }
 
+  private var hasDefaultLimit: Bool {
+    ["runs", "for", "part", "resume"].allSatisfy { !context.arguments.givenOptions.contains($0) }
+  }
+
+  /// A limit that the user has chosen accepts a part of the requests; the default one gives no pass for that.
+  private func untestedRequests(in result: CampaignResult) -> [Caveat] {
+    guard case let count = result.untestedRequests, count > 0, hasDefaultLimit else { return [] }
+    let text: String =
+      "the default time has ended with \(TextLayout.counted(count, noun: "request")) untested; "
+      + "set a limit of your own, such as --for 10m"
+    return [Caveat(.missedGoal, about: "requests", text)]
+  }
+
   /// Says that a pass rests on few runs, if the default limit on time has ended the campaign.
   private func suggestLongerSearch(after campaign: FinishedCampaign) {
     let runs: Int = campaign.review.result.runs
-    guard campaign.exitCode == .clean, runs < Self.defaultRuns,
-      ["runs", "for", "part", "resume"].allSatisfy({ !context.arguments.givenOptions.contains($0) })
-    else { return }
+    guard campaign.exitCode == .clean, runs < Self.defaultRuns, hasDefaultLimit else { return }
     context.hint(
       "\n\(TextLayout.counted(runs, noun: "run")) can miss a rare failure. To search for longer, add --for 10m."
     )
@@ -148,7 +160,9 @@ struct TestCampaign {
       return "no run could be judged"
     }
     let spent: TimeInterval = Date().timeIntervalSince(began)
-    if result.runs < rounds + Self.leastRunsWithoutFaults, rounds > 0 {
+    // A fault can miss its request, which then needs another turn.
+    let isLacking: Bool = result.groups.isEmpty && result.untestedRequests > 0
+    if result.runs < rounds + Self.leastRunsWithoutFaults || isLacking, rounds > 0 {
       return spent < Self.secondsOfRounds
         ? nil : "the default time is over; --runs or --for tests the other requests"
     }
