@@ -228,5 +228,5 @@ class Shop(unittest.TestCase):
         for letters in itertools.product("ghijk", repeat=4):
             ask("SET", "".join(letters), "7")
 """)
-    assert "requests untested; set a limit of your own" in run(library, "", 2)
-    assert "untested; set a limit" not in run(library, "--runs 2", 0)
+    assert "requests untested; set a limit of your own" in run(library, 2, "")
+    assert "untested; set a limit" not in run(library, 0, "--runs 2")
