@@ -80,7 +80,7 @@ struct ArgumentParserTests {
     ("fuzz kv --sede 1", "unknown option --sede; did you mean --seed?"),
     ("fuzz kv -seed 1", "unknown option -seed; did you mean --seed?"),
     ("run kv --rename x", "unknown option --rename; it belongs after orrery check"),
-    ("run kv --jobs 1", "unknown option --jobs; it belongs to verbs such as test and fuzz"),
+    ("run kv --jobs 1", "unknown option --jobs; it belongs to verbs such as fuzz and test"),
     ("run kv --zzzz", "unknown option --zzzz"),
     ("run kv --log=yes", "--log takes no value"),
     ("run kv --log --log", "--log is given twice"),

@@ -24,7 +24,7 @@ struct CompletionScriptTests {
   }
 
   @Test func `verbs are offered first, and hidden ones never`() throws {
-    #expect(try offers("r") == ["run", "review", "replay", "report"])
+    #expect(try offers("r") == ["replay", "run", "report", "review"])
     #expect(try offers("wor") == [])
     #expect(try offers("help", "do") == ["doctor"])
   }
