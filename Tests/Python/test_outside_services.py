@@ -126,7 +126,8 @@ assert held.getresponse().status == 200 and time.monotonic() - start > 45
 
 def test_a_story_shows_the_plain_text(lab):
     output = run(lab, 'assert get("/orders/7") is None', code=1)
-    assert "n2 sends n1:443 `GET /orders/7` -> `200 call 1`." in output and "listening" not in output, output
+    assert "n2 sends n1:443 `GET /orders/7` -> `200 call 1` in get (client.py:6)." in output, output
+    assert "listening" not in output, output
 
 
 def test_an_image_needs_neither_python_nor_a_trust_store(lab):
