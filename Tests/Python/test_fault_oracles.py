@@ -226,7 +226,7 @@ from client import ask
 class Shop(unittest.TestCase):
     def test_all(self):
         for letters in itertools.product("ghijk", repeat=4):
-            ask("SET", "".join(letters), "7")
+            ask("".join(letters).upper(), "key", "7")
 """)
     assert "requests untested; set a limit of your own" in run(library, 2, "")
     assert "untested; set a limit" not in run(library, 0, "--runs 2")

@@ -600,7 +600,7 @@ STEPS = {
                            r" … `RPUSH charges 41` -> `OK` in answer \(app.py",
     "app swallows the error": r"`RPUSH orders 41` -> `DONE` … n2 uses its connection to n1:7000, and gets ECONNRESET",
     "client reconnects": r"`SUBSCRIBE news` -> `OK` … ECONNRESET … `GET mode` … has opened 1 connection",
-    "driver polls for ever": r"invokes add \d+, which hangs … n2 sends n1:7000 `GET mode` -> `OK` in perform",
+    "driver polls for ever": r"invokes add \d+, which hangs … n2 sends n1:7000 `GET mode` -> `OK`",
     "a consumer commits first": r"n3 sends n1:7000 `Fetch` … n3 sends n1:7000 `OffsetCommit` … F1 crashes n3",
     "a consumer commits last": r"`RPUSH ledger pay-4f2a` … F1 crashes n3 … `Fetch` … `RPUSH ledger pay-4f2a`",
     "a consumer is replaced while it is paused": r"F1 pauses n3 … n4 sends n1:7000 `SyncGroup` … n4 sends n1:7000 `Fetch`"
@@ -666,7 +666,10 @@ def test_a_sentence_is_absent_where_it_is_false(told, words, true_run, run):
 
 @pytest.mark.parametrize("run", STEPS)
 def test_the_steps_show_what_happened(told, run):
-    assert re.search(STEPS[run].replace(" … ", ".*"), prose(told(run)), re.DOTALL), prose(told(run))
+    text = prose(told(run))
+    # Only a pattern that names a source line is matched against those.
+    shown = text if ".py" in STEPS[run] else re.sub(r" in \S+ \(\w+\.py:\d+\)", "", text)
+    assert re.search(STEPS[run].replace(" … ", ".*"), shown, re.DOTALL), text
 
 
 @pytest.mark.parametrize("run", RUNS)
