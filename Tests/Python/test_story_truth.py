@@ -790,7 +790,7 @@ def test_the_json_and_the_page_have_the_cause_of_the_terminal(found, run):
     lab, record = found(run)
     seed, cause = record["seed"], record["story"]["cause"]["text"]
     command = f"run s.json5 --seed {seed} --allow-scenario"
-    pattern = r"tested in \d+ reruns?\S* (.*?) (?:With fewer|If the faults|Without any|WHAT HAPPENED)"
+    pattern = r"tested in \d+ reruns?\S* (.*?) (?:With fewer|Without |WHAT HAPPENED)"
     terminal = re.search(pattern, lab.orrery(command, 1, **PATH))[1]
     lab.orrery(f"report s.json5@{seed} --allow-scenario -o page.html", **PATH)
     page = html.unescape(re.search(r'<p class="why">(.*?)</p>', (lab.folder / "page.html").read_text())[1])

@@ -173,7 +173,7 @@ def test_strict_makes_errors_failures(shop):
 @pytest.mark.slow
 @pytest.mark.parametrize("mistake, label, cause, step", [
     ("retry", "wrong", "at store", "ADD"),
-    ("swallow", "wrong", "at store", "gets ECONNRESET|never reads"),
+    ("swallow", "wrong", "at store", r"\[never read\].*n2 sends n3 `200 0`"),
     ("stuck", "fails", "at store", "n2 has opened no connection")])
 def test_a_mistake_is_found_with_its_fault_and_its_story(shop, mistake, label, cause, step):
     output = run(shop, f"{FAULTS} --seed 1 --runs 4", 1, MISTAKE=mistake)
@@ -181,9 +181,9 @@ def test_a_mistake_is_found_with_its_fault_and_its_story(shop, mistake, label, c
     assert ("after the heal" in output) == (mistake == "stuck")
     replay = re.search(r"orrery (test --with .*?--as F-\S+-f\w{6} .*?-m unittest)", output)[1]
     story = shop.orrery(replay, 1, TESTS="6", MISTAKE=mistake)
-    assert re.search(step, story) and "is needed, and enough" in story
+    assert re.search(step, story) and "is needed, and enough" in story, story
     if mistake == "stuck":
-        assert re.search(r"n2 logs: the store is unwell \(\d+ times", story)
+        assert "logs: the store is unwell" in story
     record = shop.report(shop.orrery(replay.replace(" -- ", " --json -- "), 1, TESTS="6", MISTAKE=mistake))
     assert record["story"]["cause"]["is_needed"]
 

@@ -137,23 +137,22 @@ extension ServerStory {
     ]
   }
 
-  /// For each port of a stalled server, one timeline entry if the last connections to it have failed.
+  /// One timeline entry for each port to which the last connections from or to a stalled node have failed.
   private var refusals: [Step] {
     guard failure.isLiveness else { return [] }
+    let told: [String] = tellingExchanges.map(\.shape)
     let flows: [CapturedFlow] = run.capture.flows.filter {
-      failure.nodes.contains($0.key.server) && $0.key.token != nil && $0.history.opened < end
+      [$0.key.server, $0.key.client].contains(where: failure.nodes.contains) && $0.key.token != nil
+        && $0.history.opened < end
     }
-    return flows.grouped { [$0.key.server, Int($0.key.ports[1])] }.compactMap { all in
-      let last: [CapturedFlow] = all.reversed().prefix { !$0.history.isEstablished }
-      guard let exchange = last.first.flatMap({ FailedExchange(of: $0, in: run) }) else {
-        return nil
-      }
-      let alike: [Moment] = last.filter {
-        $0.key.client == exchange.flow.key.client
-          && $0.history.end?.error == exchange.flow.history.end?.error
-      }.map(\.history.opened)
-      return (exchange.moment, exchange.words(to: QuoteLength.full) + repeats(alike))
-    }
+    return flows.grouped { [$0.key.client, $0.key.server, Int($0.key.ports[1])] }.compactMap {
+      all in
+      let last: [FailedExchange] = all.reversed().prefix { !$0.history.isEstablished }
+        .compactMap { FailedExchange(of: $0, in: run) }
+      guard let shape = last.first?.shape, !told.contains(shape) else { return nil }
+      let alike: [FailedExchange] = last.filter { $0.shape == shape }
+      return (alike[0].moment, alike[0].words(to: QuoteLength.full) + repeats(alike.map(\.moment)))
+    }.grouped { Highlights.template(of: $0.text) }.map { $0[0] }
   }
 
   /// The timeline entry for when a failed test began and ended.
@@ -261,9 +260,13 @@ extension ServerStory {
   /// A timeline entry for the commonest request that a server sent until the failure and never again; empty if none.
   private func abandonedRequest(of node: Int) -> [Step] {
     guard run.isServer(node), run.capture.overflow == nil else { return [] }
-    let kinds: [(count: Int, last: CapturedMessage)] = run.requests[node].filter { $0.role == .ordinary }
-      .grouped { Highlights.template(of: [$0.operation, $0.key].compactMap(\.self).joined(separator: " ")) }
-      .map { ($0.count, $0[$0.count - 1]) }
+    let kinds: [(count: Int, last: CapturedMessage)] = run.requests[node].filter {
+      $0.role == .ordinary
+    }
+    .grouped {
+      Highlights.template(of: [$0.operation, $0.key].compactMap(\.self).joined(separator: " "))
+    }
+    .map { ($0.count, $0[$0.count - 1]) }
     let start: Instant = min(
       failure.period.lowerBound, named.first?.moment.instant ?? end.instant)
     let given = kinds.filter {
@@ -290,6 +293,7 @@ extension FailedExchange {
 
   /// What all retries of the request share: its two ends, and its description without numbers.
   fileprivate var shape: String {
-    "\(flow.key.client) \(flow.key.server) \(flow.key.ports[1]) " + Highlights.template(of: words(to: QuoteLength.brief))
+    "\(flow.key.client) \(flow.key.server) \(flow.key.ports[1]) "
+      + Highlights.template(of: words(to: QuoteLength.brief))
   }
 }
