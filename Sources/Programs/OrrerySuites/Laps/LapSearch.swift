@@ -65,8 +65,8 @@ package struct LapSearch {
   ///
   /// `tell` gets each finding at once, and at last the tallies.
   package mutating func run(within time: Time, telling tell: (LapResults) -> Void) {
-    let first: Int = min(
-      Self.firstLaps, Int(time.left() / 2 / max(time.wholeRun, .milliseconds(1))))
+    let (half, each): (Duration, Duration) = (time.left() / 2, max(time.wholeRun, .milliseconds(1)))
+    let first: Int = min(Self.firstLaps, Int(half / each))
     var goesOn: Bool = first > 0 && make(first, lapsOf: candidates, inRuns: 1, telling: tell)
     var later: ArraySlice<(laps: Int, runs: Int)> = Self.rounds[...]
     while goesOn, let round = later.popFirst() ?? (time.isEndless ? Self.rounds.last : nil) {
