@@ -136,7 +136,7 @@ ask("SUBSCRIBE", "news"), time.sleep(4), insist("GET", "mode"), peer is first or
 
 def test_a_lock_whose_ticket_was_never_read(lab):
     text = steps(lab, {"store": JUTE + ZOOKEEPER}, JUTE + CONTENDER,
-                     [fault("lost-reply", "store", request="CREATE")])
+                 [fault("lost-reply", "store", request="CREATE")])
     assert "`/lock/ticket-0`, a reply that n2 never reads" in text and "`getData /lock/ticket-0 watch`" in text, text
 
 

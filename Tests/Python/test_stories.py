@@ -54,7 +54,8 @@ def test_a_failed_test_is_traced_to_the_fault_that_broke_its_connection_earlier(
     story = unchecked_story(lab)
     steps = " ".join(step["text"] for step in story["happened"])
     assert 2500 in shown_ms(story) and "test_b" in steps and "THIRD" not in steps, steps
-    assert "No rerun has tested" in story["cause"]["text"] and "1 further fault that struck nothing" in story["cause"]["text"]
+    assert "No rerun has tested" in story["cause"]["text"]
+    assert "1 further fault that struck nothing" in story["cause"]["text"]
     text = lab.orrery("run s.json5 --allow-scenario", 1, PATH="/usr/bin:/bin")
     assert f"the {fault} at 2500.0 ms, is needed, and enough" in text and "pause" not in text.split("HAPPENED")[1], text
 

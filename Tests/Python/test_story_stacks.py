@@ -48,7 +48,8 @@ def test_go(lab, flags):
 @pytest.mark.parametrize("mode", ["-Xint", "-Xbatch"])
 def test_java(lab, mode):
     subprocess.run([tool("javac"), "-d", lab.folder, SOURCES / "Teller.java"], check=True)
-    check_stacks(lab, [tool("java"), mode, "-cp", str(lab.folder), "Teller"], ["Teller.tell", "Teller.hot", "Teller.main"])
+    command = [tool("java"), mode, "-cp", str(lab.folder), "Teller"]
+    check_stacks(lab, command, ["Teller.tell", "Teller.hot", "Teller.main"])
 
 
 def test_a_request_and_its_retry_come_first_with_their_lines(lab):

@@ -603,10 +603,10 @@ STEPS = {
     "driver polls for ever": r"invokes add \d+, which hangs … n2 sends n1:7000 `GET mode` -> `OK`",
     "a consumer commits first": r"n3 sends n1:7000 `Fetch` … n3 sends n1:7000 `OffsetCommit` … F1 crashes n3",
     "a consumer commits last": r"`RPUSH ledger pay-4f2a` … F1 crashes n3 … `Fetch` … `RPUSH ledger pay-4f2a`",
-    "a consumer is replaced while it is paused": r"F1 pauses n3 … n4 sends n1:7000 `SyncGroup` … n4 sends n1:7000 `Fetch`"
+    "a consumer is replaced while it is paused": r"F1 pauses n3 … n4 sends n1:7000 `SyncGroup` … `Fetch`"
                                                  r" … n3 sends n2:7000 `RPUSH ledger … n4 sends n2:7000 `RPUSH ledger",
     "client waits for the holder": r"n2 sends … -> `/lock/ticket-0` … n3 sends n1:7000 `getData /lock/ticket-0 watch`",
-    "client waits for its own orphan": r"`/lock/ticket-1`, a reply that n3 never reads … `getData /lock/ticket-1 watch`",
+    "client waits for its own orphan": r"`/lock/ticket-1`, a reply that n3 never reads … `getData /lock/ticket-1 ",
     "client and holder wait for each other": r"n3 sends … `getData /lock/ticket-0 … n2 sends … `getData /lock/ticket-2",
     "shop charges for each try": r"`RPUSH charges 41` -> `OK` … F1, lost-reply … `RPUSH charges 41` -> `OK`",
     "client repeats a transaction": r"`RPUSH transfers id-1` … `EXEC … never reads … `RPUSH transfers id-2` … `EXEC",

@@ -147,7 +147,7 @@ def test_a_bad_name_of_a_run_is_refused(lab, options, words):
     assert words in lab.orrery(f"test {options} -- true", 64, PATH=PATH)
 
 
-@pytest.mark.parametrize("command", ["/bin/false", "./race", "/usr/bin/python3 -c 'import os; os.read(os.pipe()[0], 1)'"])
+@pytest.mark.parametrize("command", ["/bin/false", "./race", "python3 -c 'import os; os.read(os.pipe()[0], 1)'"])
 def test_the_text_names_no_node_and_no_scenario(lab, command):
     lab.write("race.c", """#include <pthread.h>
 #include <unistd.h>

@@ -192,7 +192,8 @@ struct VariableGroup {
       ),
       (
         "ORRERY_HOOKS",
-        "0 in a program's `env` omits [the preemption hooks](../guides/flaky-tests.md#python-and-java) for Python and Java, "
+        "0 in a program's `env` omits [the preemption hooks](../guides/flaky-tests.md#python-and-java) "
+          + "for Python and Java, "
           + "and those of test runners."
       ),
     ])

@@ -71,7 +71,8 @@ struct FaultTrials {
     if let name, check.isNeeded, let fewest = passing.min(by: { $0.count < $1.count }) {
       shown.append(
         Story.Trial(
-          "Without \(name) and the later faults, the violation does not show:", fails: false, replay: commands(fewest))
+          "Without \(name) and the later faults, the violation does not show:", fails: false,
+          replay: commands(fewest))
       )
     }
     cause.trials = shown.isEmpty ? nil : shown

@@ -158,7 +158,10 @@ package struct ReachReport {
 extension CampaignResult {
   /// How many of a suite's distinct requests have not had all their faults.
   package var untestedRequests: Int {
-    let counts: [Outcome.NamedCount] = ReachTally.sums(of: judged.flatMap { $0.reached?.counts ?? [] })
-    return RequestTrial.coverage(by: counts).map { $0.writes + $0.reads - $0.testedWrites - $0.testedReads } ?? 0
+    let counts: [Outcome.NamedCount] = ReachTally.sums(
+      of: judged.flatMap { $0.reached?.counts ?? [] })
+    return RequestTrial.coverage(by: counts).map {
+      $0.writes + $0.reads - $0.testedWrites - $0.testedReads
+    } ?? 0
   }
 }

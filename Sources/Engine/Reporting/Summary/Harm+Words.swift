@@ -14,7 +14,9 @@ extension Harm.Damage {
     let noun: String =
       question == .stale ? "read" : question == .lost ? "acknowledged write" : "write"
     return (amount.isExact ? "" : "at least ") + TextLayout.counted(amount.total, noun: noun)
-      + (runs > 1 ? " in all, \(amount.isExact ? "" : "at least ")\(TextLayout.grouped(amount.most)) in one run" : "")
+      + (runs > 1
+        ? " in all, \(amount.isExact ? "" : "at least ")\(TextLayout.grouped(amount.most)) in one run"
+        : "")
   }
 
   /// What follows "none": whether that was luck; `naming` puts a setting into a product's words.

@@ -24,7 +24,7 @@ extension CapturedRun {
     return toldOperations.last.map { transfers(behind: calls[$0.position], near: fault) } ?? []
   }
 
-  /// The total that the wrong read of a bank returns in a twin run; nil unless that differs and the runs are still alike.
+  /// The total that the wrong read of a bank returns in a twin run; nil unless it differs before the runs part.
   func changedTotal(in twin: RunRecord, partingAt parting: Moment?) -> Int64? {
     guard let read = toldOperations.last.map({ calls[$0.position] }),
       let total = read.operation.total,
@@ -69,7 +69,9 @@ extension CapturedRun {
         max(0, call.begins.time - turn, turn - last)
       )
     }
-    return Array(open.sorted { rank($0) < rank($1) }.prefix(read.operation.total ?? 0 == 0 ? 1 : Self.mostTransfers))
+    return Array(
+      open.sorted { rank($0) < rank($1) }.prefix(
+        read.operation.total ?? 0 == 0 ? 1 : Self.mostTransfers))
   }
 }
 

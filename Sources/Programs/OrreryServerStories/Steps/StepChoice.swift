@@ -75,7 +75,9 @@ struct StepChoice {
     take(
       (story.answers.compactMap(record.sender) + failing.suffix(1)).flatMap(lastHeard),
       by: .lastHeard)
-    for (place, rule) in rules where rule == .dyed || rule == .lost { take(sequel(of: place), by: rule) }
+    for (place, rule) in rules where rule == .dyed || rule == .lost {
+      take(sequel(of: place), by: rule)
+    }
     takeLogs()
   }
 
@@ -88,7 +90,9 @@ struct StepChoice {
       near.filter { record.steps[$0].acts.contains(where: isTelling) }
     }
     let isOdd = { (act: Act) in act.verb != .sync && words.fate(of: act) != nil }
-    let odd: [Int] = with { words.isDyed($0) && $0.loss != nil } + with { words.isDyed($0) && isOdd($0) } + with(isOdd)
+    let odd: [Int] =
+      with { words.isDyed($0) && $0.loss != nil } + with { words.isDyed($0) && isOdd($0) }
+      + with(isOdd)
     let leads: [Int] = leading + odd.withoutRepeats.prefix(Self.mostKeySteps - 1)
     let all: [Int] = leads.isEmpty ? [] : leads + story.answers.compactMap(record.sender)
     return Array(all.withoutRepeats.filter { rules[$0] != nil }.prefix(Self.mostKeySteps))
@@ -156,12 +160,14 @@ struct StepChoice {
     return later.firstIndex { $0.node == record.steps[place].node }.map { [$0] } ?? []
   }
 
-  /// The node's next change of a file after a step that ends in a sync, which another thread's step may have parted from it.
+  /// The node's change of a file right after a step's last sync, from which another thread's step may have parted it.
   private func sequel(of place: Int) -> [Int] {
     guard case .sync(_, let end?)? = record.steps[place].acts.last?.kind else { return [] }
     return record.steps[(place + 1)...].lazy.enumerated()
       .prefix { $1.moment.elapsed(since: end.moment) <= StepRecord.longestGap }
-      .filter { $1.node == record.steps[place].node && end.moment < $1.moment && $1.acts[0].file != nil }
+      .filter {
+        $1.node == record.steps[place].node && end.moment < $1.moment && $1.acts[0].file != nil
+      }
       .prefix(1).map { place + 1 + $0.offset }
   }
 

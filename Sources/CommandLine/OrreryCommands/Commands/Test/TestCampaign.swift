@@ -22,7 +22,7 @@ struct TestCampaign {
   private static let secondsOfCauses: TimeInterval = 52
   /// By this time such a campaign should have ended; until then it may complete its first round of variations.
   private static let secondsInAll: TimeInterval = 55
-  /// Under faults it goes on for so long while requests are untested, and its searches for causes end that much later too.
+  /// Under faults it goes on for so long while requests are untested, and its searches for causes end that much later.
   private static let secondsOfRounds: TimeInterval = 120
   /// It has at least this many runs, however slow they are: a calm one, and three that try most variations.
   private static let leastRunsWithoutFaults: Int = 4

@@ -121,7 +121,7 @@ extension TestTable {
       ("passed on a retry", tally.runs(with: .passedOnRetry)),
       ("began and did not end", tally.runs(with: .unfinished)),
       ("an expected error", tally.expected ?? 0),
-      ("undecided", tally.runs(with: .undecided)), 
+      ("undecided", tally.runs(with: .undecided)),
       // An expected error is stored as a skip.
       ("skipped", tally.runs(with: .skipped) - (tally.expected ?? 0)),
       ("not reached", runsThatMissed(test) ?? 0),

@@ -103,7 +103,8 @@ final class TestLaps {
     _ tests: [TestName], areAll: Bool, after result: CampaignResult, within time: LapSearch.Time,
     telling tell: (LapResults) -> Void
   ) {
-    let workers: RerunWorkers = RerunWorkers(of: file, jobs: jobs, labelled: "repeating each test", in: context)
+    let workers: RerunWorkers = RerunWorkers(
+      of: file, jobs: jobs, labelled: "repeating each test", in: context)
     defer { workers.finish() }
     let lab: CauseLab = CauseLab(
       reruns: Reruns(on: workers), draws: draws, runs: result.runs,
