@@ -183,7 +183,7 @@ def test_a_mistake_is_found_with_its_fault_and_its_story(shop, mistake, label, c
     story = shop.orrery(replay, 1, TESTS="6", MISTAKE=mistake)
     assert re.search(step, story) and "is needed, and enough" in story, story
     if mistake == "stuck":
-        assert "logs: the store is unwell" in story
+        assert re.search(r"F1, lost-reply.*n3 starts.*n3 sends n2:80 `POST /\w+` -> `503", story), story
     record = shop.report(shop.orrery(replay.replace(" -- ", " --json -- "), 1, TESTS="6", MISTAKE=mistake))
     assert record["story"]["cause"]["is_needed"]
 
