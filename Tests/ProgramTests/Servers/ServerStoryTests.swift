@@ -26,7 +26,8 @@ import Testing
   private func text(_ command: String, on bench: Workbench) throws -> String {
     let result = try bench.orrery("\(command) --allow-scenario")
     return (result.output + result.errors).split(whereSeparator: \.isWhitespace).joined(
-      separator: " ")
+      separator: " "
+    ).replacing(#/ in \S+ \(\w+\.py:\d+\)/#, with: "")
   }
 
   @Test(arguments: ["run s.json5", "replay s.json5@1", "fuzz s.json5 --seeds 1..1"])
@@ -46,7 +47,9 @@ import Testing
     ] {
       #expect(story.contains(part), "\(part): \(story)")
     }
-    #expect(story.matches(of: /logs: routine/).count == 1, "\(story)")
+    // The key steps stand twice.
+    let timeline = story.split(separator: "WHAT HAPPENED").last ?? ""
+    #expect(timeline.matches(of: /logs: routine/).count == 1, "\(story)")
     #expect(!story.contains(/NEEDED|list checkers|recognised|NOT REPLAYABLE/), "\(story)")
   }
 
