@@ -600,13 +600,16 @@ STEPS = {
                            r" … `RPUSH charges 41` -> `OK` in answer \(app.py",
     "app swallows the error": r"`RPUSH orders 41` -> `DONE` … n2 uses its connection to n1:7000, and gets ECONNRESET",
     "client reconnects": r"`SUBSCRIBE news` -> `OK` … ECONNRESET … `GET mode` … has opened 1 connection",
-    "driver polls for ever": r"invokes add \d+, which hangs … n2 sends n1:7000 `GET mode` -> `OK`",
+    "driver polls for ever": r"invokes add \d+, which hangs … n2 sends n1:7000 `GET mode` -> `OK`"
+                             r" in perform\S* \(client.py",
     "a consumer commits first": r"n3 sends n1:7000 `Fetch` … n3 sends n1:7000 `OffsetCommit` … F1 crashes n3",
     "a consumer commits last": r"`RPUSH ledger pay-4f2a` … F1 crashes n3 … `Fetch` … `RPUSH ledger pay-4f2a`",
-    "a consumer is replaced while it is paused": r"F1 pauses n3 … n4 sends n1:7000 `SyncGroup` … `Fetch`"
+    "a consumer is replaced while it is paused": r"F1 pauses n3 … n4 sends n1:7000 `SyncGroup`"
+                                                 r" … n4 sends n1:7000 `Fetch`"
                                                  r" … n3 sends n2:7000 `RPUSH ledger … n4 sends n2:7000 `RPUSH ledger",
     "client waits for the holder": r"n2 sends … -> `/lock/ticket-0` … n3 sends n1:7000 `getData /lock/ticket-0 watch`",
-    "client waits for its own orphan": r"`/lock/ticket-1`, a reply that n3 never reads … `getData /lock/ticket-1 ",
+    "client waits for its own orphan": r"`/lock/ticket-1`, a reply that n3 never reads"
+                                       r" … `getData /lock/ticket-1 watch`",
     "client and holder wait for each other": r"n3 sends … `getData /lock/ticket-0 … n2 sends … `getData /lock/ticket-2",
     "shop charges for each try": r"`RPUSH charges 41` -> `OK` … F1, lost-reply … `RPUSH charges 41` -> `OK`",
     "client repeats a transaction": r"`RPUSH transfers id-1` … `EXEC … never reads … `RPUSH transfers id-2` … `EXEC",
