@@ -56,8 +56,8 @@ import Text
     #expect(excess.length < record.outcome.longestOutage ?? .zero)
     let lines: [String] = DataSummary.lines(ofOutagesIn: record.outcome).map(\.text)
     try #require(lines.count == 2)
-    #expect(lines[0].hasPrefix("violating availability: 1.2 s from 8.5 s on"))
-    #expect(lines[1].hasPrefix("longest 2.1 s from 42.2 ms on"))
+    #expect(lines[0].hasPrefix("violating availability: 1.2 s for all operations from 8.5 s on"))
+    #expect(lines[1].hasPrefix("longest 2.1 s for all operations from 42.2 ms on"))
     let steps: [String] = try #require(Story(record)).happened.map(\.text)
     #expect(steps.contains { $0.hasPrefix("n2 times out and starts an election in term 2") })
   }

@@ -182,8 +182,10 @@ def test_a_mistake_is_found_with_its_fault_and_its_story(shop, mistake, label, c
     replay = re.search(r"orrery (test --with .*?--as F-\S+-f\w{6} .*?-m unittest)", output)[1]
     story = shop.orrery(replay, 1, TESTS="6", MISTAKE=mistake)
     assert re.search(step, story) and "is needed, and enough" in story, story
+    assert ".json5" not in story
     if mistake == "stuck":
         assert re.search(r"F1, lost-reply.*n3 starts.*n3 sends n2:80 `POST /\w+` -> `503", story), story
+        assert "logs: the store is unwell" in story
     record = shop.report(shop.orrery(replay.replace(" -- ", " --json -- "), 1, TESTS="6", MISTAKE=mistake))
     assert record["story"]["cause"]["is_needed"]
 

@@ -61,7 +61,7 @@ struct FaultTrials {
     if !omitted.isEmpty {
       let keepsNone: Bool = omitted.count == story.run.record.plan.entries.count
       let which: String = keepsNone ? "Without any fault" : "With fewer faults"
-      let origin: String = story.omitted == omitted ? ", and this story tells that run:" : ":"
+      let origin: String = story.omitted == omitted ? ", and this story tells that run." : "."
       shown.append(
         Story.Trial(
           "\(which), the violation shows too\(origin)", fails: true, replay: commands(omitted)))
@@ -71,7 +71,7 @@ struct FaultTrials {
     if let name, check.isNeeded, let fewest = passing.min(by: { $0.count < $1.count }) {
       shown.append(
         Story.Trial(
-          "Without \(name) and the later faults, the violation does not show:", fails: false,
+          "Without \(name) and the later faults, the violation does not show.", fails: false,
           replay: commands(fewest))
       )
     }

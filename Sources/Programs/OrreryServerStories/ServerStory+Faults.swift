@@ -92,7 +92,12 @@ extension ServerStory {
       let hit: Impact.Hit? = shownHit(of: impact)
       let count: String = impact.hits.count > 1 ? " (one of \(impact.hits.count) hits)" : ""
       if impact.isOfInstant, impact.kind != .nameMove, let hit, let text = hit.text {
-        return [(hit.moment, "\(name), \(impact.kind): \(text)\(count)")]
+        return [
+          (
+            hit.moment,
+            "\(name), \(impact.kind): \(text)\(unreadRequest(at: hit, of: impact))\(count)"
+          )
+        ]
       }
       let sentence: String = fault.sentence(named: name)
       let kind: String = isOneWayCut(fault) ? " (a partition)" : ""
@@ -107,6 +112,15 @@ extension ServerStory {
         + losses.map { (run.events[impact.beginning.event - 1].end, $0.text) }
         + [hit].compactMap { hit in hit?.text.map { (hit?.moment ?? impact.beginning, $0) } }
     }
+  }
+
+  /// A clause about the request that a reset has met on its way; the fault itself knows only those that have arrived.
+  private func unreadRequest(at hit: Impact.Hit, of impact: Impact) -> String {
+    guard impact.kind == .connectionReset, let flow = hit.flow else { return "" }
+    let request: CapturedMessage? = run.messages(on: run.capture.flows[flow]).first {
+      $0.isRequest && $0.received == nil && $0.sent <= hit.moment
+    }
+    return request.map { ", while \($0.quoted(to: QuoteLength.brief)) is on its way" } ?? ""
   }
 
   /// Whether a fault cuts links in one direction only; its own sentence then does not call it a partition.

@@ -62,6 +62,29 @@ import Testing
     #expect(!text.contains("ended early"))
   }
 
+  @Test func `a broker's loss counts the records that a consumer had read before`() throws {
+    try workbench.write(
+      """
+      { orrery: 1, name: "u", summary: "The ISR shrinks to the leader, which then crashes.",
+        system: { protocol: "log-broker", roles: { broker: 3, controller: 1 },
+          options: { partitions: 1, min_insync_replicas: 1, unclean_election: "allowed" } },
+        clients: { workload: "log", count: 3, consumers: 1, acks: "all" },
+        faults: { script: [
+          { at: "500ms", for: "720ms", do: "partition", group: "leader", others: "followers" },
+          { at: "1200ms", for: "1s", do: "crash", node: "leader" }] },
+        phases: { chaos: "3s", quiet: "2s" } }
+      """, to: "u.json5")
+    let line = "run u.json5 --seed 1 --no-story"
+    let amount = try #require(
+      lost(in: workbench.orrery(line + " --json").record())["amount"] as? Int)
+    let log = try words(of: line + " --log")
+    let drop = try #require(log.firstMatch(of: /and drops [^|]*? at offsets (\d+) to (\d+)/))
+    let dropped = try #require(Int(drop.2)) - #require(Int(drop.1)) + 1
+    // The two producers may each have had a send of up to four records open.
+    #expect(dropped > 100 && (dropped - 8...dropped).contains(amount))
+    #expect(log.contains(/ISR \[n\d\], out of sync \[n\d, n\d\]/))
+  }
+
   @Test func `a comparison of undecided runs is no pass`() throws {
     let result = try workbench.orrery("compare s.json5?limits.events=50 \(Self.vary) --json")
     #expect(result.code == 2)

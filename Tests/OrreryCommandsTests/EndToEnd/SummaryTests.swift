@@ -72,7 +72,8 @@ import Testing
       #expect(
         text.contains(#"lost in 1 of 1 run, allowed by acks: "leader" (acks=1) orrery replay"#),
         "\(text)")
-      #expect(text.contains(/outage longest [\d.]+ m?s from [\d.]+ m?s on, during partition/))
+      #expect(
+        text.contains(/outage longest [\d.]+ m?s for [a-z ]+ from [\d.]+ m?s on, during partition/))
     }
     #expect(try workbench.read("p.html").contains("(acks=1)"))
   }

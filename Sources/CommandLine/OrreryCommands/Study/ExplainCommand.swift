@@ -95,6 +95,7 @@ struct ExplainCommand {
     reporting asked: (outcome: Outcome, file: ScenarioFile)
   ) throws(CommandFailure) -> ExitCode {
     let telling = StoryTelling(context, isThorough: true)
+    if depth != .sentence, telling.comesLast(for: file) { announce(outcome.finding) }
     let story = try telling.story(of: reference.seed, in: file, isTested: depth != .sentence)
     guard let story, !context.options.wantsJSON else {
       context.print(StableJSON.line(RecordedRunReport(asked.outcome, story: story, of: asked.file)))
@@ -108,6 +109,18 @@ struct ExplainCommand {
     try tell(story, of: reference, in: file, at: depth)
     telling.end(outcome, story: story, in: file)
     return .clean
+  }
+
+  /// Says what is wrong before reruns that can take minutes, so that an interrupted command has answered.
+  private func announce(_ finding: Finding?) {
+    guard let finding, !context.options.isQuiet else { return }
+    let lines: [String] = [
+      "\(finding.signature) \(finding.property): \(PrintableText(finding.detail))",
+      "the story follows the reruns that test it; `replay` tells it sooner",
+    ]
+    for line in lines.flatMap({ TextLayout.wrap($0, width: context.diagnostics.width) }) {
+      StandardError.write(line + "\n")
+    }
   }
 
   /// Writes the harm that the story does not tell: other anomalies, and amounts.

@@ -9,6 +9,8 @@ package struct StoryText {
   private let isASCII: Bool
   /// Where the events are that a story leaves out.
   package var restOfEvents: String = "replay --log shows all"
+  /// Whether the reruns that test a fault come with their commands, which name the scenario.
+  package var showsRerunCommands: Bool = true
 
   /// The narrowest layout; narrower screens wrap it.
   private static let leastWidth = 40
@@ -156,7 +158,7 @@ package struct StoryText {
       cause.reruns > 0 ? "tested in \(StoryWords.count(cause.reruns, noun: "rerun"))" : "not tested"
     // A command is not wrapped, so that it can be copied.
     let trials: [String] = (cause.trials ?? []).flatMap {
-      hanging("  ", text: $0.text) + ["    " + $0.replay]
+      hanging("  ", text: $0.text) + (showsRerunCommands ? ["    " + $0.replay] : [])
     }
     return [heading(title, remark: remark)] + plain(hanging("  ", text: cause.text) + trials)
   }

@@ -26,7 +26,7 @@ struct StepChoice {
   private static let widestSpread: Int = 40
   /// How far the messages of one operation are followed.
   private static let largestTree: Int = 200
-  /// A line that a server logs more often while it serves a client is an access log, and marks no change of state.
+  /// A line that a server logs more often while it serves a client, and also before any fault, is an access log.
   private static let mostStateChanges: Int = 8
   private static let lastSteps: Int = 3
   private static let mostKeySteps: Int = 3
@@ -40,10 +40,14 @@ struct StepChoice {
   private let window: Range<Int>
   /// How often each shape of line was logged; only looked up.
   private let repeats: [String: Int]
+  /// The shapes of the lines that were logged before any fault struck; only looked up.
+  private let healthyShapes: Set<String>
 
   init(for story: ServerStory, among record: StepRecord) {
     (self.story, self.record, window) = (story, record, record.places(within: story.span))
     repeats = Dictionary(story.run.capture.lines.map { ($0.shape, 1) }, uniquingKeysWith: +)
+    let firstFault: Moment = story.earlier.first?.moment ?? story.run.end
+    healthyShapes = Set(story.run.capture.lines.filter { $0.moment <= firstFault }.map(\.shape))
     let served: [[Int]] = (story.calls + story.lastFailedCall).map(tree)
     for tree in served { take(tree, by: .witness, onceFor: Self.likeness) }
     // A retry is like its request, and must show all the same.
@@ -212,6 +216,7 @@ struct StepChoice {
 
   private func isRoutine(_ line: RunCapture.Line, of step: StepRecord.Step) -> Bool {
     !line.isError && repeats[line.shape] ?? 0 > Self.mostStateChanges
+      && healthyShapes.contains(line.shape)
       && step.acts.contains { $0.peer.map(story.run.isServer) == false }
   }
 

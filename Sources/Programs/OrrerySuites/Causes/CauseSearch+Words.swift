@@ -5,6 +5,9 @@ import Supervisor
 
 /// Puts the smallest failing run into words, and into commands that repeat it.
 extension CauseSearch {
+  /// A cause names up to so many places of stalls; the longest stall need not be the one at the bug.
+  private static let mostPlaces: Int = 3
+
   /// No cause, with the command that repeats a whole run.
   func unknown(because reason: String) -> FailureCause { ofWholeRun("unknown; " + reason, as: []) }
 
@@ -108,9 +111,12 @@ extension CauseSearch {
         : "the suite takes \(StallLengths.words(for: held)) longer"
     }
     let length: String = StallLengths.words(for: held)
-    return stalls.count == 1
-      ? "a stall of \(length) \(place)"
-      : "\(stalls.count) stalls of \(length) in all, which the replay lists; the longest is \(place)"
+    guard stalls.count > 1 else { return "a stall of \(length) \(place)" }
+    let places: [String] = stalls.compactMap(\.place).withoutRepeats
+    let head: String = "\(stalls.count) stalls of \(length) in all"
+    return places.count <= mostPlaces
+      ? "\(head): \(places.joined(separator: "; "))"
+      : "\(head), which the replay lists; the longest is \(place)"
   }
 
   /// A cause with the name of the smallest failing run, or with a whole seed if that run has no short name.

@@ -197,7 +197,7 @@ struct Producer: Sendable {
   }
 
   /// What was written, with the offsets as far as they are known.
-  var written: [(partition: PartitionID, record: Record, offset: Offset?)] {
+  var written: [WrittenRecord] {
     deliveries.flatMap { delivery in
       let base: Offset? = if case .done(let base) = delivery.stage { base } else { nil }
       return delivery.batch.records.enumerated().map { place, record in

@@ -104,12 +104,9 @@ struct ProducerClient: StateMachine {
 
   private mutating func finish(_ effects: inout Effects<Message>) {
     guard client.isBusy, producer.isDone else { return }
-    if workload.acknowledgement == .leader {
-      for case (let partition, let record, let offset?) in producer.written {
-        effects.observe(.acknowledgedByLeader(partition, record, at: offset))
-      }
-    }
-    client.complete(.ok(RecordSource.result(producer.written)), &effects)
+    let written: [WrittenRecord] = producer.written
+    effects.observe(.promised(written, isByLeaderAlone: workload.acknowledgement == .leader))
+    client.complete(.ok(RecordSource.result(written)), &effects)
     think(&effects)
   }
 }

@@ -127,7 +127,7 @@ package struct ElectionLosses: Sendable {
       .truncated(let id, _), .leads(let id, _, _), .counts(let id, _, _):
       if partitions[id, default: Partition()].observe(deed, by: node) { cause = allowing }
     case .decided, .recovered, .replayed, .changed, .compacted, .rewritten, .adopted, .removed,
-      .retained, .acknowledged, .acknowledgedByLeader, .shown, .read, .viewed, .timedOut, .produce,
+      .retained, .acknowledged, .promised, .shown, .read, .viewed, .timedOut, .produce,
       .consumer:
       return
     }

@@ -1,6 +1,9 @@
 import Determinism
 import ProtocolKit
 
+/// A record that a producer has sent, with its offset if that is known.
+typealias WrittenRecord = (partition: PartitionID, record: Record, offset: Offset?)
+
 /// What brokers and controllers tell the rules; on the heap for the same reason as `LogMessage`.
 indirect enum LogObservation: Sendable {
   /// A controller has applied a decision.
@@ -35,8 +38,8 @@ indirect enum LogObservation: Sendable {
   case counts(PartitionID, upTo: Offset, in: LeaderEpoch)
   /// A leader has told a producer that every replica in sync has a batch.
   case acknowledged(PartitionID, until: Offset, in: LeaderEpoch)
-  /// A producer has learnt that a leader, and perhaps no other replica, has its record at an offset.
-  case acknowledgedByLeader(PartitionID, Record, at: Offset)
+  /// A producer has learnt that its records are written; under `acks: "leader"` perhaps to no other replica.
+  case promised([WrittenRecord], isByLeaderAlone: Bool)
   /// A broker has shown a consumer the records before an offset.
   case shown(PartitionID, until: Offset, Isolation)
   /// A consumer has moved over some offsets, and passes these records on.

@@ -127,7 +127,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
       try input.judge(gapFrom: first, until: end, in: partition)
     case .consumer(.tookEffect(let request, let position)): try judge(request, until: position)
     case .consumer(.skips), .consumer(.exceedsPollInterval): break  // for the audits above
-    case .recovered, .leads, .acknowledged, .acknowledgedByLeader, .shown, .viewed, .produce,
+    case .recovered, .leads, .acknowledged, .promised, .shown, .viewed, .produce,
       .replayed,
       .changed, .compacted, .rewritten, .adopted, .read, .timedOut:
       break  // for the rules of brokers

@@ -40,7 +40,7 @@ extension SortedMap<PartitionID, CountedLog> {
     case .opened(let partition, let epochs, _, _), .restarted(let partition, let epochs, _):
       self[partition]?.epochs[node] = epochs
     case .removed(let partition): self[partition]?.epochs[node] = nil
-    case .recovered, .counts, .decided, .consumer, .leads, .acknowledged, .acknowledgedByLeader,
+    case .recovered, .counts, .decided, .consumer, .leads, .acknowledged, .promised,
       .shown, .retained,
       .viewed, .produce, .replayed, .changed, .compacted, .rewritten, .adopted, .read, .timedOut:
       break

@@ -33,6 +33,7 @@ extension LogRules {
     ]
     caveats.absent = applies.filter { !$0.isOn }.map(\.rule.rule.slug)
     if let loss { caveats.report(.loss, loss.detail, allowedBy: loss.setting) }
+    caveats.affected = [Caveats.Affected(.loss, count: lostRecordCount)]
     return caveats
   }
 

@@ -16,8 +16,7 @@ struct LogRules: Invariants, RuleKeeper {
   private var hasLostDisk = false
   /// The first records that an admitted election has lost, or else a tail that only a leader had.
   private(set) var loss: (detail: Sentence, setting: String)?
-  /// The record at the highest offset that a producer was promised under `acks: "leader"`.
-  private var lastPromised: SortedMap<PartitionID, (record: Record, offset: Offset)> = SortedMap()
+  private var promises: Promises = Promises()
   /// The brokers that have restarted without committed records, and whether a wipe took those.
   private(set) var shrunk: SortedMap<NodeID, Bool> = SortedMap()
   var sendOrder: SendOrderAudit = SendOrderAudit()
@@ -75,12 +74,13 @@ struct LogRules: Invariants, RuleKeeper {
       try judge(watermark: end, of: partition, by: node)
     case .acknowledged(let partition, let end, let epoch):
       try judge(acknowledged: end, of: partition, by: node, in: epoch)
-    case .acknowledgedByLeader(let partition, let record, let offset):
-      notePromise(of: record, at: offset, in: partition)
+    case .promised(let records, let isByLeaderAlone):
+      promises.note(records, isByLeaderAlone: isByLeaderAlone)
     case .shown(let partition, let end, let isolation):
       try judge(shown: end, of: partition, by: node, isolation: isolation)
     case .removed(let partition): partitions[partition, default: .init()].copies[node] = nil
     case .retained(let partition, let start, let now):
+      promises.noteDeletion(before: start, in: partition)
       try judge(deletionBefore: start, of: partition, by: node, at: now)
     case .restarted(let partition, let epochs, let start):
       partitions[partition, default: .init()].restart(node, behind: epochs, at: start)
@@ -88,12 +88,6 @@ struct LogRules: Invariants, RuleKeeper {
     case .produce(let deed): try judge(deed, by: node)
     case .consumer, .timedOut: break  // for the rules of consumers and hosts
     }
-  }
-
-  private mutating func notePromise(of record: Record, at offset: Offset, in partition: PartitionID)
-  {
-    guard offset >= lastPromised[partition]?.offset ?? .zero else { return }
-    lastPromised[partition] = (record, offset)
   }
 
   /// A leader that flushes before it answers counts only what is on its disk.
@@ -176,13 +170,25 @@ struct LogRules: Invariants, RuleKeeper {
     for (partition, ghost) in partitions { committedAtHeal[partition] = ghost.committed }
   }
 
+  private func remainingCopies(of partition: PartitionID) -> [PartitionGhost.Copy] {
+    partitions[existing: partition].copies.filter { !dead.contains($0.key) }.map(\.value)
+  }
+
+  /// How many promised records no replica has; one that is down may lack more.
+  var lostRecordCount: Int {
+    guard loss != nil || !promises.lastByLeader.isEmpty else { return 0 }
+    return partitions.reduce(0) { sum, entry in
+      let copies: [PartitionGhost.Copy] = remainingCopies(of: entry.key)
+      guard !copies.isEmpty else { return sum }
+      return sum + promises.count(of: entry.key, missingFrom: entry.value.intents(in: copies))
+    }
+  }
+
   /// Notes a promised record beyond the end of every log, which no later record shows to be lost.
   private mutating func noteLostTail() {
-    for (partition, promised) in lastPromised where loss == nil {
-      let copies = partitions[existing: partition].copies.filter { !dead.contains($0.key) }
-      guard !copies.isEmpty, copies.allSatisfy({ $0.value.end <= promised.offset }) else {
-        continue
-      }
+    for (partition, promised) in promises.lastByLeader where loss == nil {
+      let copies: [PartitionGhost.Copy] = remainingCopies(of: partition)
+      guard !copies.isEmpty, copies.allSatisfy({ $0.end <= promised.offset }) else { continue }
       let detail: Sentence = """
         \([promised.record].inWords) was acknowledged at offset \(promised.offset) of \(partition), \
         and every replica's log ends before it

@@ -62,6 +62,14 @@ struct PartitionGhost: Sendable {
     copy.end >= committed && agrees(copy, upTo: committed)
   }
 
+  /// The intents of the records that any of some logs has, or had before it was cleaned; only to be looked up.
+  func intents(in copies: [Copy]) -> Set<Int64> {
+    let held: [RecordBatch] = batches.values.map(\.content).filter { batch in
+      copies.contains { batch.end <= $0.end && $0.epochs.epoch(at: batch.base) == batch.epoch }
+    }
+    return Set(held.flatMap(\.records).map(\.intent))
+  }
+
   /// The record that a leader epoch wrote at an offset, in words.
   func words(at offset: Offset, in epoch: LeaderEpoch, of partition: PartitionID) -> Sentence {
     let place: Sentence =

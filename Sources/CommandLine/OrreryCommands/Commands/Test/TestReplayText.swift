@@ -64,6 +64,7 @@ struct TestReplayText {
         layout.restOfEvents =
           context.presentation.isVerbose
           ? "the last command below shows all" : "--verbose says how to see all"
+        layout.showsRerunCommands = context.presentation.isVerbose
         return layout.linesAboutTest(hasServers: hasServers)
       } ?? []
     if !lines.isEmpty { context.print() }

@@ -7,6 +7,15 @@ struct GoFunctions {
   /// An entry of one of Go's pc-value tables: a value, and the distance from the function's entry up to which it holds.
   typealias Run = (value: Int, end: Int)
 
+  /// Where the fields of a function's record are, counted from the end of its entry address.
+  enum Field {
+    /// These three refer to pc-value tables.
+    static let (frameSizes, files, lines): (Int, Int, Int) = (12, 16, 20)
+    /// How many further pc-value tables follow the record.
+    static let tableCount: Int = 24
+    static let unit: Int = 28
+  }
+
   /// The first elements of the import paths of Go's standard library, and of what its compiler generates.
   private static let standard: Set<Substring> = Set(
     """
@@ -41,10 +50,12 @@ struct GoFunctions {
       let (function, record) = table.function(at: offset, from: base),
       function.source.hasSuffix(".go")
     else { return nil }
-    let files: [Run] = table.runs(at: record &+ 16, through: offset - function.offset)
+    let files: [Run] = table.runs(at: record &+ Field.files, through: offset - function.offset)
     let own: Int = files.last { $0.value == files[0].value }?.end ?? 1
-    let line: Int? = table.runs(at: record &+ 20, through: min(offset - function.offset, own - 1))
-      .last?.value
+    let line: Int? = table.runs(
+      at: record &+ Field.lines, through: min(offset - function.offset, own - 1)
+    )
+    .last?.value
     return line.map { (function.source.fileName, $0) }
   }
 
@@ -120,7 +131,7 @@ struct GoFunctions {
   /// The path of the source file that has a number in a function's record.
   func path(_ number: Int, of record: Int) -> String {
     let list: Int =
-      units.map { $0 &+ 4 * field(record &+ 28) } ?? start + field(index + 16 * count + 8)
+      units.map { $0 &+ 4 * field(record &+ Field.unit) } ?? start + field(index + 16 * count + 8)
     return file.text(at: paths &+ field(list &+ 4 &* number))
   }
 
@@ -132,11 +143,12 @@ struct GoFunctions {
     guard let offset = file.offset(of: base &+ word(2 * position)) else { return nil }
     let record: Int = record(position)
     let name: String = file.text(at: names &+ field(record))
-    let path: String = path(firstValue(at: record &+ 16), of: record)
+    let path: String = path(firstValue(at: record &+ Field.files), of: record)
     guard mayBeAssembly || path.hasSuffix(".go") else { return nil }
     return CodeFunction(
       name: name, package: Self.ownPackage(of: name), offset: offset,
-      head: file.number(Int.self, at: offset), source: path, line: firstValue(at: record &+ 20))
+      head: file.number(Int.self, at: offset), source: path,
+      line: firstValue(at: record &+ Field.lines))
   }
 
   private func firstValue(at reference: Int) -> Int { runs(at: reference, through: 0)[0].value }

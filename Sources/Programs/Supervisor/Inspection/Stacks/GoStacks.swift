@@ -63,13 +63,26 @@ struct GoStacks {
       let distance: Int = offset - function.offset
       return Place(
         size: Self.roots.contains(function.name)
-          ? nil : table.value(of: record &+ 12, at: distance),
+          ? nil : table.value(of: record &+ GoFunctions.Field.frameSizes, at: distance),
         frames: table.frames(of: function.name, record: record, at: distance, trees: trees))
     }
   }
 }
 
 extension GoFunctions {
+  /// The sizes and offsets that Go 1.20 has changed.
+  private struct Layout {
+    /// Of a function's record, which the references to its further tables and then to its data follow.
+    let recordSize: Int
+    /// Of an entry in a tree of inlined calls, and the offsets in it.
+    let (entrySize, name, parent, line): (Int, Int, Int, Int)
+
+    static let old: Layout = Layout(recordSize: 36, entrySize: 20, name: 12, parent: 16, line: 8)
+    static let new: Layout = Layout(recordSize: 40, entrySize: 16, name: 4, parent: 8, line: 12)
+  }
+
+  /// The runtime's `PCDATA_InlTreeIndex` and `FUNCDATA_InlTree`; each reference takes four bytes.
+  private static let (treeIndexTable, treeData): (Int, Int) = (2, 3)
   /// The words of the runtime's `moduledata` of which one is `gofunc`, depending on the release.
   private static let treeWords: Range<Int> = 38..<46
   /// The version byte of the tables of Go 1.18 and 1.19; later ones have a further field in each record.
@@ -88,6 +101,7 @@ extension GoFunctions {
   }
 
   private var isOld: Bool { file.number(UInt8.self, at: start) == Self.version118 }
+  private var layout: Layout { isOld ? .old : .new }
 
   fileprivate func value(of table: Int, at distance: Int) -> Int {
     field(table) == 0 ? -1 : runs(at: table, through: distance).last?.value ?? -1
@@ -97,16 +111,20 @@ extension GoFunctions {
   fileprivate func frames(of name: String, record: Int, at distance: Int, trees: [Int])
     -> [RuntimeFrame]
   {
-    let (tables, count): (Int, Int) = (record &+ (isOld ? 36 : 40), field(record &+ 24))
-    let index = { (distance: Int) -> Int in count > 2 ? value(of: tables &+ 8, at: distance) : -1 }
+    let (tables, count): (Int, Int) = (
+      record &+ layout.recordSize, field(record &+ Field.tableCount)
+    )
+    let index = { (distance: Int) -> Int in
+      count > Self.treeIndexTable ? value(of: tables &+ 4 * Self.treeIndexTable, at: distance) : -1
+    }
     guard index(distance) >= 0 else { return [frame(name, record: record, at: distance)] }
     for base in trees {
-      let tree: Int = base &+ field(tables &+ 4 * count &+ 12)
+      let tree: Int = base &+ field(tables &+ 4 * (count + Self.treeData))
       var (all, next): ([RuntimeFrame], Int) = ([], distance)
       // A call comes after its caller in the tree.
       while case let own = index(next), own >= 0,
         let (inlined, parent) = call(
-          at: tree &+ own &* (isOld ? 20 : 16), around: next, of: record), index(parent) < own
+          at: tree &+ own &* layout.entrySize, around: next, of: record), index(parent) < own
       {
         all.append(frame(inlined, record: record, at: next))
         next = parent
@@ -120,26 +138,26 @@ extension GoFunctions {
   private func call(at entry: Int, around distance: Int, of record: Int) -> (
     name: String, parent: Int
   )? {
-    let (lines, parent): (Int, Int) = (record &+ 20, field(entry &+ (isOld ? 16 : 8)))
-    guard let name = name(at: field(entry &+ (isOld ? 12 : 4))), name.contains("."),
+    let (lines, parent): (Int, Int) = (record &+ Field.lines, field(entry &+ layout.parent))
+    guard let name = name(at: field(entry &+ layout.name)), name.contains("."),
       runs(at: lines, through: parent).last?.end ?? 0 > parent
     else { return nil }
     // An old entry has the line of its call; a later one has three bytes of padding, and its function's first line.
     let fits: Bool =
       isOld
-      ? field(entry &+ 8) == value(of: lines, at: parent)
+      ? field(entry &+ layout.line) == value(of: lines, at: parent)
       : field(entry) < 256
-        && (1...max(1, value(of: lines, at: distance))).contains(field(entry &+ 12))
+        && (1...max(1, value(of: lines, at: distance))).contains(field(entry &+ layout.line))
     return fits ? (name, parent) : nil
   }
 
   private func frame(_ name: String, record: Int, at distance: Int) -> RuntimeFrame {
-    let path: String = path(value(of: record &+ 16, at: distance), of: record)
+    let path: String = path(value(of: record &+ Field.files, at: distance), of: record)
     let isOfModule: Bool = path.contains("@v") || path.contains("/vendor/")
     let isOwn: Bool = Self.ownPackage(of: name) != nil && path.hasSuffix(".go")
     return RuntimeFrame(
       function: String(name.dropFirst(name.prefix { $0 != "[" }.folderPrefix.count)),
-      file: path.fileName, line: value(of: record &+ 20, at: distance),
+      file: path.fileName, line: value(of: record &+ Field.lines, at: distance),
       owner: !isOwn ? .runtime : isOfModule ? .package : .program)
   }
 }

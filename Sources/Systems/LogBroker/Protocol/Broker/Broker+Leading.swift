@@ -106,7 +106,7 @@ extension Broker {
         """
         \(id) acknowledges \
         \(replicas[place].log.words(from: base, until: end, of: partition)) to \(recipient) \
-        (acks=all): on \(holders(of: end, at: place).asSet), ISR \(state.inSync.asSet), high \
+        (acks=all): on \(holders(of: end, at: place).asSet), \(note(ofInSyncIn: state)), high \
         watermark \(replicas[place].highWatermark)
         """)
     }

@@ -37,6 +37,12 @@ extension Broker {
       """
   }
 
+  func note(ofInSyncIn state: PartitionState) -> Sentence {
+    let others: [NodeID] = state.replicas.filter { !state.inSync.contains($0) }
+    return others.isEmpty
+      ? "ISR \(state.inSync.asSet)" : "ISR \(state.inSync.asSet), out of sync \(others.asSet)"
+  }
+
   func note(of proposal: InSyncProposal, at place: Int) -> Sentence {
     let replica = replicas[place]
     let (old, new) = (replica.state.inSync, proposal.members.map(\.node))

@@ -1,0 +1,36 @@
+import Determinism
+import ProtocolKit
+
+/// The records that producers know to be written, to count those that no replica has in the end.
+///
+/// A history shows only a part of a loss, since a consumer may have read a record before it was dropped.
+struct Promises: Sendable {
+  typealias Promise = (record: Record, offset: Offset)
+
+  private var promises: SortedMap<PartitionID, [Promise]> = SortedMap()
+  /// The offset before which retention has deleted records; their absence is no loss.
+  private var starts: SortedMap<PartitionID, Offset> = SortedMap()
+  /// The record at the highest offset that a producer was promised under `acks: "leader"`.
+  private(set) var lastByLeader: SortedMap<PartitionID, Promise> = SortedMap()
+
+  mutating func note(_ records: [WrittenRecord], isByLeaderAlone: Bool) {
+    for case (let partition, let record, let offset?) in records {
+      promises[partition, default: []].append((record, offset))
+      if isByLeaderAlone, offset >= lastByLeader[partition]?.offset ?? .zero {
+        lastByLeader[partition] = (record, offset)
+      }
+    }
+  }
+
+  mutating func noteDeletion(before start: Offset, in partition: PartitionID) {
+    starts[partition] = max(start, starts[partition] ?? .zero)
+  }
+
+  /// How many promised records of a partition are not among some that are kept, which are given by their intents.
+  func count(of partition: PartitionID, missingFrom kept: Set<Int64>) -> Int {
+    let start: Offset = starts[partition] ?? .zero
+    return (promises[partition] ?? []).count {
+      $0.offset >= start && !kept.contains($0.record.intent)
+    }
+  }
+}
