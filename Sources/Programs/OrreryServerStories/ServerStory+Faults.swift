@@ -39,10 +39,10 @@ extension ServerStory {
     let stuck: [FailedExchange] = failure.waits.flatMap(\.stuckConnections).compactMap(
       \.failedExchange)
     let earlier: [Impact] = earlier
-    return (stuck + failure.exchangesBehind.prefix(1) + ofCalls + own).prefix(
-      Self.mostTracedExchanges
-    )
-    .compactMap { $0.culprit(among: earlier) }.grouped(by: \.entry).map { $0[0] }
+    let behind: [FailedExchange] = Array(failure.exchangesBehind.prefix(1))
+    let all: [FailedExchange] = stuck + behind + ofCalls + own
+    return all.prefix(Self.mostTracedExchanges)
+      .compactMap { $0.culprit(among: earlier) }.grouped(by: \.entry).map { $0[0] }
   }
 
   /// Labels the blamed faults, the episode of the first, and the others that were in effect during the story.

@@ -146,7 +146,7 @@ struct DockerfileLexer {
           continue
         }
         let rest: String = String(value[end...])
-        return value[..<start] + replacement
+        return String(value[..<start]) + replacement
           + (sign == "/" ? rest : editing(rest, by: sign, matching: pattern, into: replacement))
       }
       return value

@@ -205,18 +205,17 @@ struct KafkaBroker {
       "\($0.id(among: members))@\($0.host):\($0.controllerListener.port)"
     }
     let names: [String] = (open + [controller]).map(\.name)
-    let inner: String? = list("inter.broker.listener.name").first
+    let inner: String = list("inter.broker.listener.name").first ?? "PLAINTEXT"
     let roles: [String] = (servesClients ? ["broker"] : []) + (isController ? ["controller"] : [])
-    return [
+    let own: [KafkaListener] = isController ? open + [controller] : open
+    let mapped: [String] = names.contains(inner) ? names : names + [inner]
+    let protocols: String = mapped.map { "\($0):PLAINTEXT" }.joined(separator: ",")
+    let settings: [Setting] = [
       ("node.id", "\(id(among: members))"), ("process.roles", roles.joined(separator: ",")),
-      ("listeners", (open + (isController ? [controller] : [])).text),
-      (
-        "listener.security.protocol.map",
-        (names + [inner ?? "PLAINTEXT"].filter { !names.contains($0) }).map { $0 + ":PLAINTEXT" }
-          .joined(separator: ",")
-      ),
+      ("listeners", own.text), ("listener.security.protocol.map", protocols),
       ("controller.listener.names", controller.name),
       ("controller.quorum.voters", voters.joined(separator: ",")), ("log.dirs", "/node/data"),
-    ] + (servesClients ? [("advertised.listeners", advertised.text)] : [])
+    ]
+    return servesClients ? settings + [("advertised.listeners", advertised.text)] : settings
   }
 }
