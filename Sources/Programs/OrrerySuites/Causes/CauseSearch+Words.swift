@@ -1,5 +1,6 @@
 import Determinism
 import Exploration
+import OrreryBase
 import ProtocolKit
 import Supervisor
 
