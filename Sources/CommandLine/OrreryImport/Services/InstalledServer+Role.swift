@@ -9,11 +9,11 @@ import Text
 extension InstalledServer {
   /// Shell code that runs the scripts in `/docker-entrypoint-initdb.d` as the official images do.
   ///
-  /// It needs the variable `client`, a command that takes SQL on stdin, and a function `load` that takes a file. A
+  /// It needs the variable `client`, shell code that takes SQL on stdin, and a function `load` that takes a file. A
   /// script that is not executable is sourced, and may call the images' function `docker_process_sql`.
   private static let initialisation: String = """
     for file in \(ServerSettings.initFolder)/*; do case $file in *.sh) if test -x "$file"; then "$file"; else \
-    client=$client bash -ec 'docker_process_sql() { $client "$@"; }; . "$0"' "$file"; fi;; *.sql) load "$file";; \
+    bash -ec "docker_process_sql() { $client "'"$@"; }; . "$0"' "$file"; fi;; *.sql) load "$file";; \
     *.sql.gz) gunzip <"$file" >/tmp/load.sql; load /tmp/load.sql;; \
     *.sql.xz) xzcat "$file" >/tmp/load.sql; load /tmp/load.sql;; \
     *.sql.zst) zstd -dc "$file" >/tmp/load.sql; load /tmp/load.sql;; esac; done
@@ -163,8 +163,9 @@ extension InstalledServer {
       #""$@" --skip-networking --init-file=/tmp/init.sql 2>/tmp/log & server=$!"#,
       "until grep -qs 'ready for conn' /tmp/log; do kill -0 $server || ! cat /tmp/log; sleep 0.1; "
         + "kill -0 $server; done",
-      #"export MYSQL_PWD=$password; client="mysql --no-defaults -h localhost -u root $database""#,
-      #"load() { $client <"$1"; }"#,
+      #"export MYSQL_PWD="$password" orrery_database="$database""#,
+      #"client='mysql --no-defaults -h localhost -u root ${orrery_database:+--database="$orrery_database"}'"#,
+      #"load() { eval "$client" <"$1"; }"#,
       Self.initialisation, "kill $server; wait $server",
     ]
     let values: [String] = [
