@@ -44,7 +44,7 @@ struct ConnectionTests {
     mutating func hearResets() {
       for letter in script.nodes.takeOutgoing() {
         if case .reset(let connection) = letter.message {
-          connections.reconnect(to: n1, on: connection)
+          _ = connections.reconnect(to: n1, on: connection)
         }
       }
     }
@@ -84,6 +84,22 @@ struct ConnectionTests {
     let second = try link.send(2)
     try link.deliver(second)
     #expect(link.log == [1, 2])
+  }
+
+  @Test func `a producer repeats at once what a reset has cut off`() {
+    let settings = Producer.Settings(
+      acknowledgement: .all, isIdempotent: true, inFlight: 5, batchSize: 1, timeout: .seconds(30),
+      isOrdered: true)
+    var producer = Producer(
+      id: ProducerID(1), settings: settings, brokers: Membership([n1]), incarnation: 0)
+    var effects = Effects<LogMessage>(isNarrated: false)
+    producer.write([(LogScript.partition, Record(key: 0, intent: 1, value: nil))], &effects)
+    #expect(producer.patience(at: effects.now + .seconds(29)) == .seconds(1))
+    let connection = ConnectionID(channel: .producer, life: 0, number: 1)
+    producer.reconnect(to: n2, on: connection, &effects)
+    #expect(effects.envelopes.count == 1)
+    for _ in 0..<2 { producer.reconnect(to: n1, on: connection, &effects) }
+    #expect(effects.envelopes.count == 2)
   }
 
   @Test func `a request of an earlier life of the client is dropped`() throws {

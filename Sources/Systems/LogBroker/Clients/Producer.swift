@@ -25,7 +25,7 @@ struct Producer: Sendable {
   private struct Delivery: Sendable {
     enum Stage: Sendable {
       case waiting
-      case sent(LocalTime)
+      case sent(LocalTime, to: NodeID)
       case done(Offset?)
     }
 
@@ -57,7 +57,7 @@ struct Producer: Sendable {
   /// The place of the first delivery that is not done.
   private var first: Int = 0
   private var redirects: RedirectBudget = RedirectBudget()
-  var connections: ClientConnections
+  private var connections: ClientConnections
 
   /// Creates one life of a producer; no two lives of any share an identity.
   init(
@@ -112,8 +112,9 @@ struct Producer: Sendable {
       let request = ProduceRequest(
         id: delivery.request, partition: delivery.partition,
         acknowledgement: settings.acknowledgement, batch: delivery.batch)
-      connections.send(.produce(request), to: leader(of: delivery.partition), &effects)
-      deliveries[place].stage = .sent(effects.now)
+      let broker: NodeID = leader(of: delivery.partition)
+      connections.send(.produce(request), to: broker, &effects)
+      deliveries[place].stage = .sent(effects.now, to: broker)
       if settings.acknowledgement == .none { finish(place, at: nil) }
     }
   }
@@ -182,7 +183,8 @@ struct Producer: Sendable {
   mutating func retry(_ effects: inout Effects<LogMessage>) {
     redirects.refill()
     for place in deliveries.indices {
-      guard case .sent(let time) = deliveries[place].stage, effects.now - time >= settings.timeout
+      guard case .sent(let time, _) = deliveries[place].stage,
+        effects.now - time >= settings.timeout
       else { continue }
       effects.mark("client-retried")
       effects.note(
@@ -194,6 +196,36 @@ struct Producer: Sendable {
       deliveries[place].stage = .waiting
     }
     send(&effects)
+  }
+
+  /// Moves to the connection that a broker names, and sends again what the reset has cut off.
+  mutating func reconnect(
+    to broker: NodeID, on connection: ConnectionID, resending: Bool = true,
+    _ effects: inout Effects<LogMessage>
+  ) {
+    guard connections.reconnect(to: broker, on: connection), resending else { return }
+    for place in deliveries.indices {
+      guard case .sent(_, broker) = deliveries[place].stage else { continue }
+      effects.mark("client-retried")
+      effects.note(
+        """
+        the producer reconnects and retries \(deliveries[place].batch.records.inWords) for \
+        \(deliveries[place].partition.description)
+        """)
+      deliveries[place].stage = .waiting
+    }
+    send(&effects)
+  }
+
+  /// How long to wait for answers after a retry.
+  ///
+  /// On a connection each request has a timeout of its own, as in Kafka. Otherwise one period serves all of them.
+  func patience(at now: LocalTime) -> Nanoseconds {
+    guard settings.isOrdered else { return settings.timeout }
+    return deliveries.reduce(settings.timeout) { least, delivery in
+      guard case .sent(let time, _) = delivery.stage else { return least }
+      return min(least, settings.timeout - (now - time))
+    }
   }
 
   /// What was written, with the offsets as far as they are known.

@@ -60,7 +60,7 @@ struct ProducerClient: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     if case .reset(let connection) = message {
-      return producer.connections.reconnect(to: sender, on: connection)
+      return producer.reconnect(to: sender, on: connection, &effects)
     }
     guard case .produced(let reply) = message, client.isBusy else { return }
     if producer.hear(reply, &effects) {
@@ -81,7 +81,7 @@ struct ProducerClient: StateMachine {
         return think(&effects)
       }
       producer.retry(&effects)
-      effects.awaitAnswer(Timer.retry, within: workload.timeout)
+      effects.awaitAnswer(Timer.retry, within: producer.patience(at: effects.now))
     }
   }
 

@@ -81,7 +81,7 @@ struct TransactionClient: StateMachine {
     _ message: Message, from sender: NodeID, _ effects: inout Effects<Message>
   ) {
     if case .reset(let connection) = message {
-      return session.reconnect(to: sender, on: connection)
+      return session.reconnect(to: sender, on: connection, &effects)
     }
     switch session.hear(message, &effects) {
     case nil: return

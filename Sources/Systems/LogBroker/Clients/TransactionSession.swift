@@ -105,8 +105,10 @@ extension TransactionSession {
   }
 
   /// Moves to the connection that a broker names after a reset.
-  mutating func reconnect(to broker: NodeID, on connection: ConnectionID) {
-    producer.connections.reconnect(to: broker, on: connection)
+  mutating func reconnect(
+    to broker: NodeID, on connection: ConnectionID, _ effects: inout Effects<LogMessage>
+  ) {
+    producer.reconnect(to: broker, on: connection, resending: isWriting, &effects)
   }
 
   private var writtenInWords: Sentence {

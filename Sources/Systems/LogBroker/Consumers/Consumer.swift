@@ -105,8 +105,8 @@ struct Consumer: StateMachine {
     case .produced, .transacted:
       if let news = session?.hear(message, &effects) { hear(news, &effects) }
     case .reset(let connection):
-      group.connections.reconnect(to: sender, on: connection)
-      session?.reconnect(to: sender, on: connection)
+      group.reconnect(to: sender, on: connection, &effects)
+      session?.reconnect(to: sender, on: connection, &effects)
     default: preconditionFailure("consumers get nothing but answers")
     }
     poll(&effects)

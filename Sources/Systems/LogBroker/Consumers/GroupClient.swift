@@ -33,7 +33,7 @@ struct GroupClient: Sendable {
   /// The latest auto-commit, until it is answered or another request supersedes it.
   private var autoCommit: (id: RequestID, offsets: [GroupOffset])?
   private var redirects: RedirectBudget = RedirectBudget()
-  var connections: ClientConnections
+  private var connections: ClientConnections
 
   init(_ member: MemberID, brokers: Membership, isOrdered: Bool) {
     connections = ClientConnections(
@@ -65,6 +65,16 @@ struct GroupClient: Sendable {
   private mutating func send(_ request: GroupRequest, _ effects: inout Effects<LogMessage>) {
     guard request.body.offsets != nil else { return effects.send(.group(request), to: coordinator) }
     connections.send(.group(request), to: coordinator, &effects)
+  }
+
+  /// Moves to the connection that a broker names, and repeats an awaited commit that the reset has cut off.
+  mutating func reconnect(
+    to broker: NodeID, on connection: ConnectionID, _ effects: inout Effects<LogMessage>
+  ) {
+    guard connections.reconnect(to: broker, on: connection), broker == coordinator, let open,
+      open.body.offsets != nil
+    else { return }
+    send(open, &effects)
   }
 
   /// Asks again what no broker has answered, perhaps at another broker.

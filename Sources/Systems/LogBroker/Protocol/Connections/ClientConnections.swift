@@ -3,7 +3,7 @@ import ProtocolKit
 
 /// A client's end of its connections: it numbers the requests to each broker.
 ///
-/// It retransmits nothing. What a reset has cut off times out, and the client retries it as a new request.
+/// It retransmits nothing. The client retries what a reset has cut off as a new request.
 struct ClientConnections: Sendable {
   private let isOrdered: Bool
   /// The connection that it assumes until a broker names another.
@@ -28,11 +28,12 @@ struct ClientConnections: Sendable {
     effects.send(.framed(frame, request: request), to: broker)
   }
 
-  /// Moves to the connection that a broker names, unless the reset is stale or for another client.
-  mutating func reconnect(to broker: NodeID, on connection: ConnectionID) {
+  /// Moves to the connection that a broker names; false if the reset is stale or for another client.
+  mutating func reconnect(to broker: NodeID, on connection: ConnectionID) -> Bool {
     guard connection.channel == first.channel, connection.life == first.life,
       connection.number > next[broker]?.connection.number ?? first.number
-    else { return }
+    else { return false }
     next[broker] = Frame(connection: connection, sequence: 0)
+    return true
   }
 }
