@@ -50,8 +50,9 @@ def process_groups():
     seen += [sorted(ended) == sorted([leader, member]), attempt(os.waitpid, -leader, 0), os.waitpid(0, os.WNOHANG)]
     os.kill(other, signal.SIGKILL)
     reader, writer = os.pipe()
-    executed = os.posix_spawn("/bin/sleep", ["sleep", "900"], {})
-    # The parent resumes a moment before the child counts as executed; its descriptors are closed only after that.
+    executed = os.posix_spawn("/bin/sh", ["sh", "-c", "echo; exec /bin/sleep 900"], {},
+                              file_actions=[(os.POSIX_SPAWN_DUP2, writer, 1)])
+    # The parent resumes a moment before the child counts as executed, so it waits for the child's output.
     os.close(writer)
     os.read(reader, 1)
     seen += [os.waitpid(0, 0) == (other, 9), call("setpgid", executed, 0)]

@@ -41,7 +41,9 @@ def options_of_ip():
 
 @probe
 def options_of_tcp_and_udp():
-    return tried(IPPROTO_TCP, [1, 2, 3, 9, 12, 16, 18, 27]) + tried(IPPROTO_UDP, [1, 103, 104]) + tried(
+    # The largest value of TCP_DEFER_ACCEPT differs between kernels.
+    deferral = tried(IPPROTO_TCP, [9], (0, 1, 5, 10_000, -1))
+    return deferral + tried(IPPROTO_TCP, [1, 2, 3, 12, 16, 18, 27]) + tried(IPPROTO_UDP, [1, 103, 104]) + tried(
         IPPROTO_TCP, [4, 5, 6, 7], has_default=False) + tried(IPPROTO_TCP, [8, 23], (1, 5), has_default=False)
 
 
