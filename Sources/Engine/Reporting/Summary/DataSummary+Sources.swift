@@ -110,7 +110,9 @@ extension DataSummary {
     let rest: Int = known.faults.count - 3
     let faults: [String] =
       known.faults.prefix(3) + (rest > 0 ? [TextLayout.counted(rest, noun: "other fault")] : [])
-    let kind: String = known.access.map { " for \($0.rawValue)s" } ?? " for all operations"
+    // Without a fault it is mostly the first election, whose row should take only one line.
+    let all: String = faults.isEmpty ? "" : " for all operations"
+    let kind: String = known.access.map { " for \($0.rawValue)s" } ?? all
     return "\(length.rounded)\(kind) from \(Nanoseconds(known.begin_ns).rounded) on, "
       + (faults.isEmpty ? "with no scheduled fault active" : "during \(Sentence.list(faults))")
       + (known.excuse.map { "; \($0)" } ?? "")
