@@ -102,3 +102,13 @@ def test_ctrl_c_in_a_campaign_keeps_the_logs_of_the_run_under_way(lab):
         assert "the logs of the interrupted run are in .orrery/runs/s@0x7-interrupted/" in campaign.stderr.read()
     assert campaign.returncode == 130
     assert "the first line" in (lab.folder / ".orrery/runs/s@0x7-interrupted/n1.log").read_text()
+
+
+def test_a_reset_names_the_request_that_it_meets_on_its_way(lab):
+    client = ASK + 'connect(), ask("GET", "earlier")\ntime.sleep(0.55), ask("RPUSH", "x", "41")\n'
+    write(lab, STORE, client, [fault("connection-reset", "store", "1s", "1ms")], chaos="3s")
+    run = "'s.json5?network.delay=100ms@1' --allow-scenario"
+    output = lab.orrery(f"explain {run}", **PATH)
+    assert 'is reset after "GET earlier", while `RPUSH x 41` is on its way' in output, output
+    # The finding comes before the reruns.
+    assert re.match(r"F-\w+ .* the story follows the reruns", output), output
