@@ -23,7 +23,8 @@ def spins():
 
 
 def bounded_loops():
-    assert int(printed("took", run(["./spins", "computes"])[1])) < 50_000
+    took = int(printed("took", run(["./spins", "computes"])[1]))
+    assert took < 50_000, took
 
 
 def counter():
