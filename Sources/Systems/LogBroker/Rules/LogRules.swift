@@ -74,8 +74,7 @@ struct LogRules: Invariants, RuleKeeper {
       try judge(watermark: end, of: partition, by: node)
     case .acknowledged(let partition, let end, let epoch):
       try judge(acknowledged: end, of: partition, by: node, in: epoch)
-    case .promised(let records, let isByLeaderAlone):
-      promises.note(records, isByLeaderAlone: isByLeaderAlone)
+    case .promised(let records, let isAlone): promises.note(records, isByLeaderAlone: isAlone)
     case .shown(let partition, let end, let isolation):
       try judge(shown: end, of: partition, by: node, isolation: isolation)
     case .removed(let partition): partitions[partition, default: .init()].copies[node] = nil

@@ -62,12 +62,12 @@ struct PartitionGhost: Sendable {
     copy.end >= committed && agrees(copy, upTo: committed)
   }
 
-  /// The intents of the records that any of some logs has, or had before it was cleaned; only to be looked up.
-  func intents(in copies: [Copy]) -> Set<Int64> {
+  /// The intents of the records that any of some logs has, or had before it was cleaned, in ascending order.
+  func intents(in copies: [Copy]) -> [Int64] {
     let held: [RecordBatch] = batches.values.map(\.content).filter { batch in
       copies.contains { batch.end <= $0.end && $0.epochs.epoch(at: batch.base) == batch.epoch }
     }
-    return Set(held.flatMap(\.records).map(\.intent))
+    return held.flatMap(\.records).map(\.intent).sorted()
   }
 
   /// The record that a leader epoch wrote at an offset, in words.

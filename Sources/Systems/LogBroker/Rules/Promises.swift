@@ -1,4 +1,5 @@
 import Determinism
+import OrreryBase
 import ProtocolKit
 
 /// The records that producers know to be written, to count those that no replica has in the end.
@@ -26,11 +27,12 @@ struct Promises: Sendable {
     starts[partition] = max(start, starts[partition] ?? .zero)
   }
 
-  /// How many promised records of a partition are not among some that are kept, which are given by their intents.
-  func count(of partition: PartitionID, missingFrom kept: Set<Int64>) -> Int {
+  /// How many promised records of a partition are not among some that are kept, given by their sorted intents.
+  func count(of partition: PartitionID, missingFrom kept: [Int64]) -> Int {
     let start: Offset = starts[partition] ?? .zero
-    return (promises[partition] ?? []).count {
-      $0.offset >= start && !kept.contains($0.record.intent)
+    return (promises[partition] ?? []).count { record, offset in
+      let place: Int = kept.partitioningIndex { $0 >= record.intent }
+      return offset >= start && kept[place...].first != record.intent
     }
   }
 }
