@@ -73,7 +73,8 @@ import Testing
         text.contains(#"lost in 1 of 1 run, allowed by acks: "leader" (acks=1) orrery replay"#),
         "\(text)")
       #expect(
-        text.contains(/outage longest [\d.]+ m?s for [a-z ]+ from [\d.]+ m?s on, during partition/))
+        text.contains(
+          /outage longest [\d.]+ m?s for all operations from [\d.]+ m?s on, during partition/))
     }
     #expect(try workbench.read("p.html").contains("(acks=1)"))
   }
