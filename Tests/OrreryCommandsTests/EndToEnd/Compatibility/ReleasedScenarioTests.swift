@@ -4,6 +4,11 @@ import Testing
 
 /// The scenarios of each release are read, and a sample runs; an audit runs all.
 @Suite struct ReleasedScenarioTests {
+  /// The steps of docs/upgrading.md without which a released scenario opens, but has a finding.
+  static let upgrades: [Substring: String] = [
+    "queue-broker/in-order": "?system.options.single_active_consumer=true"
+  ]
+
   @Test(
     .needsAllFamilies,
     arguments: [
@@ -21,7 +26,7 @@ import Testing
     let step = isAuditing ? 1 : step
     for index in stride(from: step / 2, to: count, by: step) {
       let name = list.lines[index].prefix { $0 != "\t" }
-      let result = try workbench.orrery("run \(name) --no-story --json")
+      let result = try workbench.orrery("run \(name)\(Self.upgrades[name] ?? "") --no-story --json")
       let report = try result.record()
       #expect(result.code <= 2 && report["events"] as? Int ?? 0 > 0, "\(name): \(result.errors)")
       if try !workbench.read("Scenarios/\(name).json5").contains("expect:") {
