@@ -123,3 +123,26 @@ def test_the_output_of_pytest_counts_if_its_hook_breaks(lab):
     broken = "def pytest_runtest_logreport(report):\n    report.duration = None if report.when == 'setup' else 1\n"
     answer = run_suite(lab, {"conftest.py": broken, "test_it.py": SHOP}, PYTEST)
     assert answer.outcomes == {"test_it.py::test_adds": "passed", "test_it.py::test_breaks": "failed"}
+
+
+REPEATED_FAILURE = """import ast, pytest
+def fail(is_short):
+    if is_short: raise ValueError('short')
+    raise ValueError(
+        'long')
+def report(is_short):
+    with pytest.raises(ValueError) as caught: fail(is_short)
+    return str(caught.getrepr())
+def test_reports(monkeypatch):
+    short, long = report(True), report(False)
+    assert "'long')" in long and "'long')" not in short
+    parse, texts = ast.parse, []
+    monkeypatch.setattr(ast, 'parse', lambda text, *rest: texts.append(text) or parse(text, *rest))
+    assert (report(True), report(False)) == (short, long)
+    assert not any('import ast' in text for text in texts)
+"""
+
+
+def test_pytest_reports_a_repeated_failure_alike_without_parsing_its_files_again(lab):
+    answer = run_suite(lab, {"test_it.py": REPEATED_FAILURE}, PYTEST)
+    assert answer.outcomes == {"test_it.py::test_reports": "passed"}

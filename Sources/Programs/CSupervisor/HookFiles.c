@@ -20,6 +20,9 @@ static const unsigned char records[] = {
 static const unsigned char laps[] = {
 #embed "../OrreryRuntimeHooks/python/laps.py"
 };
+static const unsigned char tracebacks[] = {
+#embed "../OrreryRuntimeHooks/python/tracebacks.py"
+};
 static const unsigned char agent[] = {
 #embed "../OrreryRuntimeHooks/agent.jar"
 };
@@ -35,6 +38,7 @@ static const struct orrery_hook_file files[] = {
   {"starts.txt", starts, sizeof starts},     {"sites.txt", sites, sizeof sites},
   {"order.txt", order, sizeof order},        {"agent.jar", agent, sizeof agent},
   {"records.txt", records, sizeof records},  {"laps.txt", laps, sizeof laps},
+  {"tracebacks.txt", tracebacks, sizeof tracebacks},
 };
 
 const struct orrery_hook_file *orrery_hook_files(long *count) {

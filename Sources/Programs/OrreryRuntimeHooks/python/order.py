@@ -265,6 +265,7 @@ def patch_run(kind: "Any", arrange: "Callable[[Any], None]") -> None:
 
 PATCHES: "dict[str, Callable[[Any], None]]" = {
     "_pytest.main": patch_pytest,
+    "_pytest._code.code": lambda module: hook("tracebacks")["remember_statements"](module),
     "unittest.suite": lambda module: patch_run(module.TestSuite, arrange_suite),
     "django.test.runner": lambda module: patch_run(module.ParallelTestSuite, arrange_subsuites)}
 
