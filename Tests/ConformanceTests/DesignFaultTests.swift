@@ -215,13 +215,18 @@ extension Design {
     [
       "batch", "commit", "derived-data", "dynamo", "end-to-end", "event-sourcing", "ledgers",
       "log-broker", "multi-leader", "multi-paxos", "page-views", "pbft", "percolator",
-      "queue-broker", "raft", "replication", "saga", "schema-evolution", "sharding",
+      "queue-broker", "raft", "replication", "saga", "sharding",
       "storage-engine", "streams", "transactions", "viewstamped", "zab",
     ].map { "\($0)/steady" }
     + [
       "membership/steady?strong_accuracy=false", "fencing/leader-election",
       "fencing/plans-swarm?varies={}&extremes=false",
+      // At their usual pace the clients have made all their changes before a fault begins.
+      #"schema-evolution/steady?clients.think=["200ms","400ms"]"#,
     ]
+
+  /// A short cut between roles that seldom talk meets a message in about one seed of twenty.
+  private static let mostSeeds: UInt64 = 100
 
   /// Runs every so many of the faults of a scenario; a short one may fall between two messages, and gets more seeds.
   static func expectHarmlessHits(of reference: String, every step: Int) throws {
@@ -231,7 +236,7 @@ extension Design {
       let fault = faults[place]
       let design = try Design(
         "\(reference)\(reference.contains("?") ? "&" : "?")fault=\(fault.name)")
-      let hasHit = (UInt64(1)...8).contains { seed in
+      let hasHit = (1...mostSeeds).contains { seed in
         let outcome = design.experiment.run(seed: seed).outcome
         #expect(outcome.finding == nil, "\(design.scenario.name)@\(seed)")
         return outcome.faults.contains { $0.name == fault.kind.scripted.evidence && $0.count > 0 }
