@@ -184,7 +184,8 @@ struct AnomalousRun: CustomTestStringConvertible, Sendable {
       shows: ["has committed", "has committed"]),
     AnomalousRun(
       .loss, "schema-evolution/consumers-first?system.options.registry.compatibility=forward",
-      by: "compatibility: \"forward\"", shows: ["writes record", "acknowledges", "skips it"]),
+      by: "compatibility: \"forward\"", shows: ["writes record", "acknowledges", "skips it"],
+      seed: 0xb),
     AnomalousRun(
       .duplication, "queue-broker/exhibits/at-least-once?check.eventually=[]",
       by: "acknowledge: \"after-processing\"",
