@@ -13,17 +13,19 @@ package struct PlannedArguments {
   package private(set) var words: [String]
 
   /// The arguments of a test program of Go; `spell` quotes a word of the user's.
-  package init(ofGo arguments: [String], canShuffle: Bool, spell: (String) -> String) {
+  package init(
+    ofGo arguments: [String], canShuffle: Bool, canRepeat: Bool, spell: (String) -> String
+  ) {
     words = arguments.map(spell)
     let options: Int = arguments.prefix { $0.hasPrefix("-test.") }.count
-    words.insert("$" + LaunchScript.laps, at: options)
+    if canRepeat { words.insert("$" + LaunchScript.laps, at: options) }
     // The last `-test.run` counts, and no option counts after an operand.
     let filter: Int? = arguments.lastIndex { $0.hasPrefix("-test.run=") }
     let subtests: String = filter.map { Self.subtestFilter(in: arguments[$0]) } ?? ""
     let tests: String = LaunchScript.alternatives
     words.insert(
       #"${\#(tests):+"-test.run=^($\#(tests))\$"\#(subtests.isEmpty ? "" : spell(subtests))}"#,
-      at: filter.map { $0 + ($0 < options ? 1 : 2) } ?? 0)
+      at: filter.map { $0 + ($0 >= options && canRepeat ? 2 : 1) } ?? 0)
     // The user's own `-test.shuffle` comes later, and so overrides this one.
     let seed: String = LaunchScript.seed
     if canShuffle { words.insert("${\(seed):+-test.shuffle=$\(seed)}", at: 0) }

@@ -8,7 +8,9 @@ import Text
 enum GoBuild {
   /// By default as many tests run in parallel as there are processors, and a node has one.
   private static let parallelTests: Int = 8
-  /// Texts of a program with Ginkgo 2, which exits if `-test.parallel` is given; a fork may have only the second.
+  /// Texts of a program with Ginkgo 2, which exits if it gets `-test.parallel`, or a `-test.count` other than 1.
+  ///
+  /// A fork may have only the second.
   private static let marksOfGinkgo: [String] = ["onsi/ginkgo/v2", "Use of go test -parallel"]
   /// How many packages `go test` runs at a time on a machine with as many processors.
   private static let usualLanes: Int = 8
@@ -58,22 +60,23 @@ enum GoBuild {
       launch.variables = []
       launch.suite = importPath(of: launch.folder) ?? RecordedTests.name(of: launch)
       launch.arguments.removeAll { $0.hasPrefix("-test.v=") || isTemporary($0) }
-      allowParallelTests(in: &launch, with: environment)
+      let hasGinkgo: Bool = marksOfGinkgo.contains { launch.mentions($0) }
+      allowParallelTests(in: &launch, besideGinkgo: hasGinkgo, with: environment)
       launch.arguments.insert("-test.v=true", at: 0)
       return PlannedArguments(
         ofGo: launch.arguments, canShuffle: launch.mentions(PlannedArguments.markOfGo),
-        spell: CommandSecrets.current.scripted)
+        canRepeat: !hasGinkgo, spell: CommandSecrets.current.scripted)
     }
   }
 
   /// Lets tests run in parallel, as they do natively, since they may wait for each other.
   private static func allowParallelTests(
-    in launch: inout RecordedTests.Launch, with environment: EnvironmentChange
+    in launch: inout RecordedTests.Launch, besideGinkgo hasGinkgo: Bool,
+    with environment: EnvironmentChange
   ) {
-    let built: RecordedTests.Launch = launch
-    if !marksOfGinkgo.contains(where: { built.mentions($0) }) {
+    if !hasGinkgo {
       launch.arguments.insert("-test.parallel=\(parallelTests)", at: 0)
-    } else if environment.value(of: "GOMAXPROCS") == nil, hasParallelTests(in: built.folder) {
+    } else if environment.value(of: "GOMAXPROCS") == nil, hasParallelTests(in: launch.folder) {
       // This is the option's default. It also changes Go's scheduler, so only a package that needs it gets it.
       launch.variables.append("GOMAXPROCS=\(parallelTests)")
     }
