@@ -35,6 +35,19 @@ def test_each_package_of_go_has_its_own_outcome(lab, command):
     assert answer.code == 1 and not answer.unnamed and "no database" in answer.skip_reasons
 
 
+@needs("go")
+def test_the_only_package_of_go_fails_once_although_the_control_run_names_it_otherwise(lab):
+    answer = run_suite(lab, go(g="func TestMain(m *testing.M) { os.Exit(1) }"), "go test ./...")
+    assert answer.code == 1 and len(answer.summary["findings"]) == 1
+
+
+@needs("go")
+def test_a_package_of_go_that_fails_only_natively_is_a_finding_of_the_control_run(lab):
+    main = 'func TestMain(m *testing.M) { if os.Getenv("ORRERY_SEED") == "" { os.Exit(1) }; m.Run() }\n'
+    answer = run_suite(lab, go(a=go_test(""), g=main + go_test("")), "go test ./...")
+    assert answer.code == 1 and "fails_in_control_run" in [test["outcome"] for test in answer.summary["tests"]]
+
+
 @needs("go", "make")
 def test_the_cache_of_go_is_not_used(lab):
     for name, text in {**go(a=go_test("")), **MAKEFILE}.items():

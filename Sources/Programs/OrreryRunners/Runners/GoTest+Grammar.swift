@@ -6,6 +6,8 @@ import Text
 extension GoTest {
   /// The line with which `go test` closes the output of a package.
   struct PackageLine {
+    private static let unexplained: String = ", which named no failed test"
+
     let name: String
     let isSuccess: Bool
     /// The text after the package's name, such as a duration, `(cached)` or `[build failed]`.
@@ -22,9 +24,12 @@ extension GoTest {
 
     /// The name under which the package counts as a failed test of its own.
     var failure: TestID {
-      let cause: String = isBuilt ? "named no failed test" : "could not be built"
-      return TestID(name: "the package \(name), which \(cause)")
+      TestID(
+        name: "the package \(name)\(isBuilt ? Self.unexplained : ", which could not be built")")
     }
+
+    /// Whether a test's name is the `failure` of a package that was built.
+    static func isFailure(_ name: String) -> Bool { name.hasSuffix(unexplained) }
   }
 
   static var name: String { "go test" }

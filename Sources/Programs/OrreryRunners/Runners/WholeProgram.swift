@@ -1,5 +1,11 @@
 /// The outcomes of a test program that stands in for its tests, because its output blames or names none of them.
-enum WholeProgram {
+package enum WholeProgram {
+  /// Whether a test's name is that of a failed program of Go or Rust, whichever tool has started it.
+  package static func isStandIn(_ name: String) -> Bool {
+    ProgramScript.isFailure(name) || GoTest.PackageLine.isFailure(name)
+      || name == TestID.unnamed(at: 0).name
+  }
+
   /// The events that count a failed test program as one failed test, with the given ID and reason.
   static func failure(as test: TestID, because reason: FailureReason? = nil) -> [TestEvent] {
     [.failed(test, .sincePreviousResult), .totals(TestCount(ran: 1, failed: 1))]

@@ -2,6 +2,7 @@ import Determinism
 import Exploration
 import OrreryBase
 import OrreryPlatform
+import OrreryRunners
 import OrreryServers
 import ProtocolKit
 import Reporting
@@ -181,7 +182,8 @@ struct TestControl {
     }
     var run: ControlRun = ControlRun()
     (run.hasEnded, run.hasPassed) = (outcome.hasEnded, outcome.hasPassed)
-    run.findings = selected(outcome.findings, among: simulated)
+    run.findings = selected(
+      withoutSharedCrashes(outcome.findings, beside: result), among: simulated)
     run.passedTests = Self.passed(simulated.filter { $0.failed > 0 }, in: outcome)
     let seen: Set<String> = Set(simulated.flatMap { [$0.name, $0.logName?.name ?? $0.name] })
     let own: [TestName] = native.filter {
@@ -200,6 +202,23 @@ struct TestControl {
           + "compared with it; raise that with --control TIME")
     }
     return run
+  }
+
+  /// Leaves out the test programs that have failed as a whole, unless fewer have in the simulated runs.
+  ///
+  /// They cannot be compared by name, since the build tool starts them here, and Orrery's script there.
+  private func withoutSharedCrashes(_ findings: [Finding], beside result: CampaignResult)
+    -> [Finding]
+  {
+    guard building != nil else { return findings }
+    let isCrash = { (finding: Finding) -> Bool in
+      finding.subject?.test.map { WholeProgram.isStandIn($0.name) } ?? false
+    }
+    // The script's only program is the command itself.
+    let simulated: Int = result.groups.map(\.example).count {
+      isCrash($0) || $0.subject?.test == nil && $0.subject?.programEnd != nil
+    }
+    return findings.count(where: isCrash) > simulated ? findings : findings.filter { !isCrash($0) }
   }
 
   /// The whole command runs, but with `--select` the user has asked only about some tests.
