@@ -42,7 +42,10 @@ enum StorySection {
         + "<span>\(HTMLPage.escaped(step.text))</span></li>"
     }
     let trials: [String] = (story.cause?.trials ?? []).map {
-      "<p>\(HTMLPage.escaped($0.text))</p>\n<pre>\(HTMLPage.escaped($0.replay))</pre>\n"
+      // No command of pytest leaves faults out.
+      let command: String =
+        PluginReference(in: $0.replay) == nil ? "<pre>\(HTMLPage.escaped($0.replay))</pre>\n" : ""
+      return "<p>\(HTMLPage.escaped($0.text))</p>\n" + command
     }
     return """
       \(story.cause.map { "<p class=\"why\">\(HTMLPage.escaped($0.text))</p>\n" } ?? "")\
