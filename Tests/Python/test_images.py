@@ -119,4 +119,4 @@ def test_templates_follow_the_rules(lab):
         assert f"main/{name}" in templates(lab, 1, "fuzz --seed 1 --runs 20 --max-failures 1 --no-story",
                                            **{**rules, name: "exit 3"})
     assert "File exists" in templates(lab, 1, "run", parallel_driver_a="mkdir /tmp/x; sleep 1; rmdir /tmp/x")
-    assert "no setup_complete" in templates(lab, 1, "run", setup=":", **rules)
+    assert "no setup_complete" in templates(lab, 2, "run", setup=":", **rules)

@@ -65,11 +65,15 @@ def test_parts_and_a_resumed_campaign_have_the_same_runs_and_summary(lab):
         "checkers": [], "faults": [], "unreached": []}]
     for part in "12":
         assert "untested" not in records(lab, f"{FUZZ} --seed 2 --runs 3 --jobs 1 --part {part}/2 --results {part}")[-1]
-    assert records(lab, "merge 2 1") == [whole]
+    # The advice on settings needs the scenario's file, which `merge` does not read.
+    advice = [caveat for caveat in whole["caveats"] if "system.options." in caveat["text"]]
+    assert [caveat["inconclusive"] for caveat in advice] == [False, False]
+    merged = {**whole, "caveats": [caveat for caveat in whole["caveats"] if caveat not in advice]}
+    assert records(lab, "merge 2 1") == [merged]
     lab.orrery(f"{FUZZ} --seed 2 --runs 1 --jobs 1 --results r")
     text = lab.orrery(f"{FUZZ} --runs 3 --jobs 1 --results r --resume")
     assert "never drawn for clients.env.A: a, b the scenario's first 8 runs draw every value" in text
-    assert "per CPU-min" not in text and records(lab, "merge r") == [whole]
+    assert "per CPU-min" not in text and records(lab, "merge r") == [merged]
 
 
 def test_a_campaign_that_began_without_chosen_boots_keeps_its_seeds(lab):
