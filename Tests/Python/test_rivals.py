@@ -61,7 +61,8 @@ func TestAlone(t *testing.T) { check(t) }"""
 @needs("go")
 @pytest.mark.slow
 def test_a_stress_test_is_named_and_passes(lab):
-    answer = run(lab, STRESS, "--seed 1 --runs 1 --control off")
+    # Seed 1 stalls no test, and so has nothing to leave out.
+    answer = run(lab, STRESS, "--seed 2 --runs 1 --control off")
     assert answer.code == 0
     assert [(caveat["kind"], "TestStress" in caveat["text"]) for caveat in answer.summary["caveats"]
             if "stress test" in caveat["text"]] == [("unexplored", True)]

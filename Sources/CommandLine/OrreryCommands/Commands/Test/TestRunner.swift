@@ -12,7 +12,7 @@ struct TestRunner {
   struct Prepared {
     /// The command that each run executes.
     let simulated: [String]
-    /// The user's command for the control run, if the runs leave its build tool out; otherwise that executes theirs.
+    /// The user's command for the control run, if the runs leave its build tool out; nil if that executes theirs.
     let building: [String]?
     /// Whether the runs execute a build, which an edit of its sources makes stale.
     let isBuilt: Bool
@@ -60,8 +60,10 @@ struct TestRunner {
     named = wordsKeepingDefaultsOfMake() + named
     let built: [String]? = try built()
     let keepsTool: Bool = built?.contains(command.inner[0]) != false
+    // `swift test` has no tests beyond its programs, and prints names that cannot be matched with those of the runs.
+    let sharesCommand: Bool = keepsTool || command.inner[0].fileName == "swift"
     return Prepared(
-      simulated: wrappers + (built ?? named), building: keepsTool ? nil : wrappers + named,
+      simulated: wrappers + (built ?? named), building: sharesCommand ? nil : wrappers + named,
       isBuilt: built != nil && built != command.inner)
   }
 
