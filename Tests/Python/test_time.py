@@ -151,7 +151,7 @@ def test_the_search_for_spins_backs_off_and_still_finds_one(lab):
 def test_a_busy_test_is_named(lab):
     lab.write("test_it.py", "import unittest\nclass T(unittest.TestCase):\n def test_spins(_):\n  while 1: pass\n")
     output = lab.orrery("test --seed 1 --runs 1 --for 8s -- /usr/bin/python3 -m unittest", 2)
-    assert re.search(r"test_spins \S+ \(the main thread of python3 on n1\) is using the CPU", output)
+    assert re.search(r"test_spins \S+ \(the main thread of python3\) is using the CPU", output)
 
 
 def test_many_broken_connections_are_no_retry_loop(lab):
