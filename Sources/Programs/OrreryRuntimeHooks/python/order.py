@@ -192,6 +192,10 @@ def patch_pytest(module: "Any") -> None:
     module._main = main
 
 
+def patch_tracebacks(module: "Any") -> None:
+    hook("tracebacks")["remember_statements"](module)
+
+
 def is_suite(test: "Any") -> bool:
     return isinstance(test, sys.modules["unittest.suite"].BaseTestSuite)
 
@@ -265,7 +269,7 @@ def patch_run(kind: "Any", arrange: "Callable[[Any], None]") -> None:
 
 PATCHES: "dict[str, Callable[[Any], None]]" = {
     "_pytest.main": patch_pytest,
-    "_pytest._code.code": lambda module: hook("tracebacks")["remember_statements"](module),
+    "_pytest._code.code": patch_tracebacks,
     "unittest.suite": lambda module: patch_run(module.TestSuite, arrange_suite),
     "django.test.runner": lambda module: patch_run(module.ParallelTestSuite, arrange_subsuites)}
 
