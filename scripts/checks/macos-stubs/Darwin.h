@@ -1,4 +1,5 @@
 // The headers of the module Darwin that Orrery needs; see scripts/checks/macos.
+#include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>

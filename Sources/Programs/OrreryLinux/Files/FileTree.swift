@@ -54,7 +54,6 @@ extension stat {
   package var isRegular: Bool { st_mode & S_IFMT == S_IFREG }
 }
 
-#if os(Linux)
 extension FileTree {
   /// An absolute path without its last part; empty for the root.
   package static func folder(of path: String) -> String { path.parentFolder ?? "" }
@@ -64,7 +63,10 @@ extension FileTree {
     Array(sequence(first: folder(of: path), next: { folder(of: $0) }).prefix { !$0.isEmpty })
       .reversed()
   }
+}
 
+#if os(Linux)
+extension FileTree {
   /// Creates a directory that its owner can change, otherwise with the mode of `other`; returns true also if the name
   /// exists.
   @discardableResult
