@@ -70,6 +70,13 @@ struct TopicGhostTests {
     #expect(judged(first + second + delete + delete.dropFirst()) == "cdc-tombstones")
     #expect(judged(first + second + delete.dropLast() + delete) == "cdc-tombstones")
   }
+
+  @Test func `a dead publisher's tombstone may arrive within its successor's delete`() {
+    let row = RowVersion(0, version: 5, value: nil)
+    let repeated = ChangeEvent(kind: .change, epoch: 1, row: row).records(in: 0)
+    let late: [TopicRecord] = [delete[0], repeated[0], delete[1]] + first + [repeated[1]]
+    #expect(judged(first + second + late) == nil)
+  }
 }
 
 /// Each rule of stores and clients fires.

@@ -15,8 +15,8 @@ struct TopicGhost: Sendable {
   private let isOrdered: Bool
   /// How many of each partition's changes are published, or covered by a snapshot.
   private var published: [Int]
-  /// For each key, the publishers whose delete event has no tombstone yet, by incarnation.
-  private var owed: SortedMap<UInt64, [UInt64]> = SortedMap()
+  /// For each key, the publishers whose delete event has no tombstone yet, by incarnation; nil if it is unknown.
+  private var owed: SortedMap<UInt64, [UInt64?]> = SortedMap()
   /// The latest incarnation of the publisher.
   private var epoch: UInt64 = 0
 
@@ -32,8 +32,11 @@ struct TopicGhost: Sendable {
   ) throws(InvariantViolation) {
     let place: () -> Sentence = { "offset \(offset) of partition \(record.partition)" }
     guard let event = ChangeEvent(record) else {
+      // A tombstone names no publisher, and a dead one's may arrive late. So nobody knows whose debts remain.
+      let debts: Int = owed[record.key]?.count ?? 0
+      owed[record.key] = Array(repeating: nil, count: max(0, debts - 1))
       return try promises.check(
-        .tombstone, that: owed[record.key]?.popLast() != nil,
+        .tombstone, that: debts > 0,
         otherwise: "the log has a tombstone without a delete",
         detail: "\(place()) is a tombstone for key \(Subject("key", name: record.key))")
     }
