@@ -44,8 +44,12 @@ def test_the_only_package_of_go_fails_once_although_the_control_run_names_it_oth
 @needs("go")
 def test_a_package_of_go_that_fails_only_natively_is_a_finding_of_the_control_run(lab):
     main = 'func TestMain(m *testing.M) { if os.Getenv("ORRERY_SEED") == "" { os.Exit(1) }; m.Run() }\n'
-    answer = run_suite(lab, go(a=go_test(""), g=main + go_test("")), "go test ./...")
-    assert answer.code == 1 and "fails_in_control_run" in [test["outcome"] for test in answer.summary["tests"]]
+    # Another package's crash in the simulation does not stand for it.
+    packages = go(a=go_test(""), g=main + go_test(""), s=main.replace("==", "!=") + go_test(""))
+    answer = run_suite(lab, packages, "go test ./...")
+    assert answer.code == 1 and [
+        test["name"] for test in answer.summary["tests"] if test["outcome"] == "fails_in_control_run"
+    ] == ["the package m/g, which named no failed test"]
 
 
 @needs("go", "make")

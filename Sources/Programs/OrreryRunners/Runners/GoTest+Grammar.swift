@@ -6,6 +6,7 @@ import Text
 extension GoTest {
   /// The line with which `go test` closes the output of a package.
   struct PackageLine {
+    private static let opening: String = "the package "
     private static let unexplained: String = ", which named no failed test"
 
     let name: String
@@ -25,11 +26,13 @@ extension GoTest {
     /// The name under which the package counts as a failed test of its own.
     var failure: TestID {
       TestID(
-        name: "the package \(name)\(isBuilt ? Self.unexplained : ", which could not be built")")
+        name: Self.opening + name + (isBuilt ? Self.unexplained : ", which could not be built"))
     }
 
-    /// Whether a test's name is the `failure` of a package that was built.
-    static func isFailure(_ name: String) -> Bool { name.hasSuffix(unexplained) }
+    /// The built package whose `failure` has a name; nil for any other name.
+    static func package(ofFailure name: String) -> String? {
+      name.following(opening)?.before(unexplained)
+    }
   }
 
   static var name: String { "go test" }

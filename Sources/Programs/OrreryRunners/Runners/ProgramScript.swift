@@ -51,11 +51,11 @@ package struct ProgramScript: Runner {
     return End(program: program, code: code)
   }
 
-  /// Whether a test's name is that of `End.failure`.
-  static func isFailure(_ name: String) -> Bool { name.has(crash) }
+  /// The program whose `End.failure` has a name; nil for any other name.
+  static func program(ofFailure name: String) -> String? { name.before(crash) }
 
   static func failedTest(in text: String) -> String? {
-    text.following(opening).flatMap { isFailure($0) ? $0 : nil }
+    text.following(opening).flatMap { $0.has(crash) ? $0 : nil }
   }
 
   static func isHeading(_ line: String) -> Bool { line.hasPrefix(frame) && line.has(exit) }

@@ -1,9 +1,20 @@
+import OrreryBase
+import Text
+
 /// The outcomes of a test program that stands in for its tests, because its output blames or names none of them.
 package enum WholeProgram {
-  /// Whether a test's name is that of a failed program of Go or Rust, whichever tool has started it.
-  package static func isStandIn(_ name: String) -> Bool {
-    ProgramScript.isFailure(name) || GoTest.PackageLine.isFailure(name)
-      || name == TestID.unnamed(at: 0).name
+  /// Whether a test's name stands for a package that has failed under `go test`.
+  package static func isPackage(_ name: String) -> Bool {
+    GoTest.PackageLine.package(ofFailure: name) != nil
+  }
+
+  /// Whether such a name, and one for a program that has crashed under Orrery's script, mean the same package.
+  package static func isPackage(_ name: String, sameAs scripted: String) -> Bool {
+    guard let path = GoTest.PackageLine.package(ofFailure: name),
+      let program = ProgramScript.program(ofFailure: scripted)
+    else { return false }
+    // The program is named by its folder below the working directory, with which the import path ends.
+    return "/\(path)/\(path.fileName).test".hasSuffix("/" + program)
   }
 
   /// The events that count a failed test program as one failed test, with the given ID and reason.

@@ -204,21 +204,24 @@ struct TestControl {
     return run
   }
 
-  /// Leaves out the test programs that have failed as a whole, unless fewer have in the simulated runs.
+  /// Leaves out the packages of Go that have failed as a whole in the simulated runs too.
   ///
-  /// They cannot be compared by name, since the build tool starts them here, and Orrery's script there.
+  /// They have other names there, since `go test` starts them here, and Orrery's script there.
   private func withoutSharedCrashes(_ findings: [Finding], beside result: CampaignResult)
     -> [Finding]
   {
     guard building != nil else { return findings }
-    let isCrash = { (finding: Finding) -> Bool in
-      finding.subject?.test.map { WholeProgram.isStandIn($0.name) } ?? false
-    }
+    let simulated: [FindingSubject] = result.groups.compactMap(\.example.subject)
+    let names: [String] = simulated.compactMap(\.test?.name)
     // The script's only program is the command itself.
-    let simulated: Int = result.groups.map(\.example).count {
-      isCrash($0) || $0.subject?.test == nil && $0.subject?.programEnd != nil
+    let isCommand: Bool =
+      findings.count == 1 && simulated.contains { $0.test == nil && $0.programEnd != nil }
+    return findings.filter { finding in
+      guard let name = finding.subject?.test?.name, WholeProgram.isPackage(name) else {
+        return true
+      }
+      return !isCommand && !names.contains { WholeProgram.isPackage(name, sameAs: $0) }
     }
-    return findings.count(where: isCrash) > simulated ? findings : findings.filter { !isCrash($0) }
   }
 
   /// The whole command runs, but with `--select` the user has asked only about some tests.
