@@ -86,16 +86,18 @@ struct ConsumerRulesTests {
     let (owner, idle) = (GroupAssignment(anna, owns: [first]), GroupAssignment(anna, owns: []))
     let generations: [GroupRecord] = [
       .generation(.only, Generation(1), [owner]),
-      .generation(.only, Generation(2), isExpelled ? [] : [owner]),
+      // The log has no generation without her.
       .generation(.only, Generation(3), [idle, GroupAssignment(bert, owns: [first])]),
     ]
     let batch = RecordBatch(
       records: generations.map { Record(key: 0, intent: 0, value: .group($0)) })
     try rules.observe(.appended(.groups, batch), by: n1)
     try rules.observe(.counts(.groups, upTo: batch.end, in: .zero), by: n1)
-    try rules.observe(.consumer(.enters(known == 1 ? Generation(1) : Generation(3))), by: anna.node)
+    try rules.observe(.consumer(.enters(Generation(1), as: anna)), by: anna.node)
+    if isExpelled { try rules.observe(.consumer(.expelled(anna, in: Generation(1))), by: n1) }
+    try rules.observe(.consumer(.enters(Generation(UInt64(known)), as: anna)), by: anna.node)
     try rules.observe(.consumer(.claims([first], as: anna)), by: anna.node)
-    try rules.observe(.consumer(.enters(Generation(3))), by: bert.node)
+    try rules.observe(.consumer(.enters(Generation(3), as: bert)), by: bert.node)
     var violated: String?
     do throws(InvariantViolation) {
       try rules.observe(.consumer(.claims([first], as: bert)), by: bert.node)

@@ -11,6 +11,8 @@ struct GroupScript {
   private(set) var coordinator: GroupCoordinator
   private(set) var log: [RecordBatch] = []
   private(set) var now = LocalTime(nanoseconds: 0)
+  /// Whom the coordinators have reported as expelled, in order.
+  private(set) var expelled: [MemberID] = []
   private var audit = GroupAudit()
   private var filter = TransactionFilter()
   private var requests = RequestCounter(incarnation: 0)
@@ -53,6 +55,7 @@ struct GroupScript {
   private mutating func take(
     _ outbox: GroupOutbox
   ) throws -> [(recipient: NodeID, body: GroupReply.Body)] {
+    for case .expelled(let member, _) in outbox.deeds { expelled.append(member) }
     if !outbox.records.isEmpty {
       let records = outbox.records.map { Record(key: 0, intent: 0, value: .group($0)) }
       try write(RecordBatch(producer: outbox.transaction, records: records))

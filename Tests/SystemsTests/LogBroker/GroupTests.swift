@@ -160,6 +160,15 @@ struct GroupTests {
     #expect(script.generation == Generation(1) && script.group?.phase == .stable)
   }
 
+  @Test func `an expulsion is reported although a late join keeps it out of the log`() throws {
+    var script = GroupScript()
+    try script.gather([anna, bert])
+    try script.ask(bert, .leave)
+    try script.ask(bert, .join(after: .none, keeping: []))
+    #expect(script.expelled == [bert])
+    #expect(script.log.count == 1 && script.group?.members[bert] != nil)
+  }
+
   @Test func `the offsets of a group without consumers are kept for their time only`() throws {
     var script = GroupScript { $0.offsetsRetention = .milliseconds(500) }
     try script.gather([anna])

@@ -42,7 +42,7 @@ struct OffsetRulesTests {
       for record in records {
         try commit([Record(key: 0, intent: 0, value: .group(record))], to: .groups)
       }
-      try see(.enters(Generation(1)))
+      try see(.enters(Generation(1), as: anna))
     }
 
     mutating func see(_ deed: ConsumerDeed) throws { try rules.observe(.consumer(deed), by: n3) }

@@ -13,7 +13,7 @@ import Text
 struct SlowBatchTests {
   private static let polls = ConsumerDeed.polls(PartitionID(.events, place: 0), from: .zero)
   private static let overdue = ConsumerDeed.exceedsPollInterval
-  private static let enters = ConsumerDeed.enters(Generation(2))
+  private static let enters = ConsumerDeed.enters(Generation(2), as: MemberID(n4, incarnation: 0))
 
   @Test(arguments: [
     ([], [polls, overdue, enters], true),

@@ -70,13 +70,13 @@ extension Consumer {
   mutating func hear(_ news: GroupClient.News, _ effects: inout Effects<Message>) {
     switch news {
     case .joined(let members):
-      effects.observe(.consumer(.enters(group.generation)))
+      effects.observe(.consumer(.enters(group.generation, as: group.member)))
       let shares = members.isEmpty ? [] : members.sharing(configuration.partitions)
       leavesOver =
         !members.isEmpty && shares.flatMap(\.partitions).count < configuration.partitions.count
       ask(.sync(group.generation, shares), &effects)
     case .owns(let partitions, let offsets):
-      effects.observe(.consumer(.enters(group.generation)))
+      effects.observe(.consumer(.enters(group.generation, as: group.member)))
       share = (partitions, offsets)
     case .committed(let offsets):
       acknowledge(offsets, &effects)

@@ -138,12 +138,14 @@ extension ConsumerConfiguration {
   }
 }
 
-/// What consumers and sinks tell the rules.
+/// What consumers, their coordinator and sinks tell the rules.
 enum ConsumerDeed: Sendable {
   /// A consumer works on these partitions from now on, and on no others.
   case claims([PartitionID], as: MemberID)
   /// A consumer has learned that it is a member of this generation.
-  case enters(Generation)
+  case enters(Generation, as: MemberID)
+  /// A coordinator removes a member while the group is in this generation.
+  case expelled(MemberID, in: Generation)
   /// A consumer begins with a partition where its group was.
   case begins(GroupOffset, as: MemberID)
   /// A consumer begins with a partition for which it was given no offset.

@@ -14,7 +14,9 @@ struct ConsumerRules: Invariants, RuleKeeper {
   /// What each consumer works on, for all that it knows.
   private var claims = SortedMap<NodeID, (member: MemberID, partitions: [PartitionID])>()
   /// The latest generation that each consumer knows itself to be in.
-  private var entered = SortedMap<NodeID, Generation>()
+  private var entered = SortedMap<MemberID, Generation>()
+  /// For each member that was expelled, the latest generation that it could know of then.
+  private var expelled = SortedMap<MemberID, Generation>()
   /// The log of the group, and those of results, as far as they count.
   private var logs = SortedMap<PartitionID, CountedLog>()
   /// What transactions in each of them let through.
@@ -112,7 +114,10 @@ struct ConsumerRules: Invariants, RuleKeeper {
     case .consumer(.claims(let partitions, let member)):
       claims[node] = (member, partitions)
       for partition in partitions { try judge(partition, of: member) }
-    case .consumer(.enters(let generation)): entered[node] = generation
+    case .consumer(.enters(let generation, let member)): entered[member] = generation
+    case .consumer(.expelled(let member, let generation)):
+      // The member may know of a generation that was lost together with its coordinator.
+      expelled[member] = max(generation, entered[member] ?? .none, expelled[member] ?? .none)
     case .consumer(.begins(let offset, let member)):
       try judge(offset, of: member)
       try judge(resumption: offset, of: member, in: offset.partition)
@@ -210,11 +215,12 @@ struct ConsumerRules: Invariants, RuleKeeper {
 
   /// Whether a consumer is a member and no zombie.
   ///
-  /// A delayed copy of an old join request can put an expelled consumer's name back into the group;
-  /// it stays a zombie until it rejoins itself.
+  /// A delayed copy of an old join request can put an expelled consumer's name back into the group,
+  /// even before the log shows that it was gone. It stays a zombie until it rejoins itself.
   private func isLive(_ member: MemberID) -> Bool {
-    audit.isMember(member, of: .only)
-      && !audit.wasExpelled(member, from: .only, after: entered[member.node] ?? .none)
+    guard audit.isMember(member, of: .only) else { return false }
+    guard let last = expelled[member] else { return true }
+    return entered[member] ?? .none > last
   }
 
   /// Judges where somebody begins with a partition.
@@ -240,7 +246,7 @@ struct ConsumerRules: Invariants, RuleKeeper {
   private mutating func judge(
     resumption begin: GroupOffset?, of member: MemberID, in partition: PartitionID
   ) throws(InvariantViolation) {
-    guard !isForfeited, entered[member.node] == audit.generation(of: .only)
+    guard !isForfeited, entered[member] == audit.generation(of: .only)
     else { return }
     try commits.judge(
       begin: begin, of: member, in: partition, last: audit.offset(of: partition, in: .only))

@@ -8,8 +8,6 @@ struct GroupAudit: RuleKeeper {
   private struct Ghost: Sendable {
     var generation = Generation.none
     var members: [MemberID] = []
-    /// For each former member, the generation that last expelled it.
-    var expulsions = SortedMap<MemberID, Generation>()
     var owners = SortedMap<PartitionID, MemberID>()
     /// The last owners of partitions, from before they had none.
     var lastOwners = SortedMap<PartitionID, MemberID>()
@@ -28,11 +26,6 @@ struct GroupAudit: RuleKeeper {
   /// Whether somebody is in the latest generation of a group.
   func isMember(_ member: MemberID, of group: GroupID) -> Bool {
     ghosts[group]?.members.contains(member) ?? false
-  }
-
-  /// Whether a generation later than the given one expelled the member.
-  func wasExpelled(_ member: MemberID, from group: GroupID, after generation: Generation) -> Bool {
-    ghosts[group]?.expulsions[member].map { $0 > generation } ?? false
   }
 
   /// The offset that was committed last.
@@ -92,11 +85,7 @@ struct GroupAudit: RuleKeeper {
     )
     for (partition, owner) in ghost.owners { ghost.lastOwners[partition] = owner }
     (ghost.generation, ghost.owners) = (generation, owners)
-    let members = assignments.map(\.member)
-    for member in ghost.members where !members.contains(member) {
-      ghost.expulsions[member] = generation
-    }
-    ghost.members = members
+    ghost.members = assignments.map(\.member)
     ghosts[group] = ghost
   }
 

@@ -18,7 +18,7 @@ struct SlowBatchAudit {
     case .polls: if stages[node] == nil { stages[node] = .polled }
     case .exceedsPollInterval: if stages[node] == .polled { stages[node] = .overdue }
     case .enters: if stages[node] == .overdue { hasSlowBatch = true }
-    case .claims, .begins, .resets, .skips, .misses, .committed, .tookEffect: break
+    case .claims, .begins, .resets, .skips, .misses, .committed, .tookEffect, .expelled: break
     }
   }
 }

@@ -69,6 +69,7 @@ extension Broker {
     var outbox = GroupOutbox(at: effects.now, isNarrated: effects.isNarrated)
     work(&coordinator, &outbox)
     self.coordinator = coordinator
+    for deed in outbox.deeds { effects.observe(.consumer(deed)) }
     for mark in outbox.marks { effects.mark(mark) }
     for note in outbox.notes { effects.note(note) }
     if !outbox.records.isEmpty {

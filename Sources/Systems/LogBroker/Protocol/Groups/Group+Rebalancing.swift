@@ -33,7 +33,7 @@ extension Group {
     else { return }
     members[member] = members[earlier]
     members[member]?.waiting = nil
-    members[earlier] = nil
+    expel(earlier, &outbox)
     if leader == earlier { leader = member }
     if phase.isSharing {
       // The member that shares the partitions out knows only the earlier life.
@@ -82,7 +82,7 @@ extension Group {
     if options.membership == .static {
       members[member]?.keeps = owners.filter { $0.value == member }.map(\.key)
     } else {
-      members[member] = nil
+      expel(member, &outbox)
       outbox.mark("member-removed", "\(member) did not rejoin in time and is removed from \(id)")
     }
   }
@@ -165,7 +165,7 @@ extension Group {
     let gone = gone.filter { members[$0] != nil }
     guard let first = gone.first else { return }
     for member in gone {
-      members[member] = nil
+      expel(member, &outbox)
       outbox.mark("member-removed", reason(member, id))
     }
     if members.isEmpty {
@@ -175,5 +175,10 @@ extension Group {
     } else {
       rebalance(&outbox) { "\($0) has lost \(first)" }
     }
+  }
+
+  private mutating func expel(_ member: MemberID, _ outbox: inout GroupOutbox) {
+    members[member] = nil
+    outbox.observe(.expelled(member, in: generation))
   }
 }

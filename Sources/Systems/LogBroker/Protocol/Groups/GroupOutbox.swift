@@ -12,6 +12,8 @@ struct GroupOutbox: Sendable {
   private(set) var records: [GroupRecord] = []
   /// Who is told what, once everything written so far cannot get lost any more.
   private(set) var answers: [(recipient: NodeID, answer: GroupReply)] = []
+  /// What the rules are told.
+  private(set) var deeds: [ConsumerDeed] = []
   /// The places in the protocol that were reached.
   private(set) var marks: [StaticString] = []
   /// What happened, in words, if anyone reads along.
@@ -27,6 +29,8 @@ struct GroupOutbox: Sendable {
   mutating func answer(_ body: GroupReply.Body, to member: MemberID, request: RequestID) {
     answers.append((member.node, GroupReply(id: request, body: body)))
   }
+
+  mutating func observe(_ deed: ConsumerDeed) { deeds.append(deed) }
 
   mutating func mark(_ mark: StaticString, _ note: @autoclosure () -> Sentence) {
     marks.append(mark)
