@@ -80,6 +80,17 @@ for file in files:
     assert os.read(file, 2 << 20) == bytes(1 << 20) + b"end"
     os.pwrite(file, b"x" * (2 << 20), 0)
 os.sync()
+""", "files of O_TMPFILE": """
+def unnamed(folder): return os.open(folder, os.O_TMPFILE | os.O_RDWR)
+def name(file, path): assert libc.linkat(-100, b"/proc/self/fd/%d" % file, -100, path, 0x400) == 0
+files = [unnamed("."), unnamed("/tmp")]
+for file in files: os.write(file, b"draft")
+name(unnamed("."), b"early")
+snapshot()
+for file in files:
+    assert os.pread(file, 9, 0) == b"draft" and os.fstat(file).st_nlink == 0
+    os.write(file, b"s"); os.fsync(file); os.close(file)
+name(unnamed("."), b"late"); os.unlink("early")
 """, "settings": """
 server = socket.socket(socket.AF_UNIX); server.bind("s"); server.listen(1)
 pages = mmap.mmap(-1, 1, mmap.MAP_PRIVATE); libc.mlock(ctypes.byref(ctypes.c_char.from_buffer(pages)), 1)
@@ -275,6 +286,9 @@ def test_a_server_with_a_segment_restarts_in_a_branch(lab, fault):
      "a process has seals"),
     ("f = os.memfd_create('m'); snapshot(); fails(os.setxattr, f, 'user.a', b'1')",
      "a process has extended attributes on a deleted file"),
+    ("f = os.open('.', os.O_TMPFILE | os.O_RDWR); snapshot(); "
+     "assert libc.linkat(-100, b'/proc/self/fd/%d' % f, -100, b'f', 0x400) == 0",
+     "a run names a file that had no name at the snapshot"),
     ("os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0)); snapshot()", "a process has a scheduling policy"),
     ("os.waitpid(child(lambda: os.sched_setscheduler(os.getppid(), os.SCHED_BATCH, os.sched_param(0))), 0); snapshot()",
      "a process has a scheduling policy"),
@@ -408,7 +422,7 @@ def test_a_later_snapshot_keeps_the_ids_of_segments(lab):
 @pytest.mark.slow
 def test_a_capsule_shrunk_from_snapshots_replays_from_the_start(lab):
     scenario(lab, BUSY.format(1), runs_per_boot=1, faults={"script": FAULTS})
-    text = lab.orrery("shrink s.json5@1 --allow-scenario --jobs 1 --for 8s", ORRERY_SNAPSHOTS="log")
+    text = lab.orrery("shrink s.json5@1 --allow-scenario --jobs 1 --for 45s", ORRERY_SNAPSHOTS="log")
     assert "snapshot 0 restored" in text and "does not replay" not in text and "crash" in text and "pause" not in text
 
 

@@ -30,6 +30,8 @@ final class SimulatedKernel {
   var failure: ProgramFailure?
   /// A reason why no snapshot of this program can be taken, if one was recorded; see `UnrestoredState`.
   var snapshotObstacle: String?
+  /// The open files that had no name at the snapshot from which the program was restored; its runs share them.
+  var namelessAtSnapshot: [Inode] = []
   /// The simulated machine on which the program runs, if it is a real server; nil for a Maelstrom node.
   unowned let host: Host?
   /// Whether the program is a `setup` command, such as `initdb`, which prepares a node's files before the cluster

@@ -38,6 +38,10 @@ struct NameCalls: ServerCallHandler {
     change(source, failingInProc: EXDEV) {
       host.credentialFiles.note(source, in: call)
       host.usedFiles.note(source, named: path)
+      // Linux lets a file of `O_TMPFILE` get its first name only once, and so in only one branch.
+      if let file = source.file, kernel.namelessAtSnapshot.contains(file.status.inode) {
+        host.branch?.giveUp(because: "a run names a file that had no name at the snapshot")
+      }
       return change(path, failingInProc: EEXIST) {
         let added: Treatment = add(path, forUnnamedFile: source.file?.status.st_nlink == 0)
         return AttributeCalls(call).naming(source, in: [path], after: added).onSuccess { _ in

@@ -149,8 +149,6 @@ struct OpenCalls: CallHandler {
       guard result >= 0, let file = call.location(of: Int32(result)).file else { return result }
       if let (disk, name) = entry { disk.noteUnnamed(file.status, as: name) }
       AttributeCalls(call).noteUnnamed(file)
-      // Linux lets it get its first name only once, and so in only one branch.
-      if flags & O_EXCL == 0 { kernel.snapshotObstacle = "a file of O_TMPFILE may get a name" }
       return result
     }
   }

@@ -28,6 +28,8 @@ struct FrozenDescriptors {
 
   var restoredNumbers: [Int32] { own.map(\.number) }
 
+  var nameless: [Inode] { files.filter(\.isNameless).map(\.inode) }
+
   mutating func add(_ owner: FrozenProcess, within budget: inout SnapshotBudget)
     throws(SnapshotObstacle)
   {

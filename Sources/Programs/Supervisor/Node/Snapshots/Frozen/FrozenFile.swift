@@ -39,6 +39,7 @@ final class FrozenFile {
   }
 
   var isEpoll: Bool { if case .epoll = kind { true } else { false } }
+  var isNameless: Bool { if case .nameless = kind { true } else { false } }
 
   /// Saves the state that can only be read destructively, such as a pipe's unread bytes; call it for epoll instances
   /// first.
@@ -96,17 +97,23 @@ final class FrozenFile {
     return new
   }
 
+  /// A file keeps the flag `O_TMPFILE`, which includes `O_DIRECTORY`, even after it has got a name.
+  private var flagsOfReopening: Int32 {
+    let temporary: Int32 = flags & Linux.temporaryFile == 0 ? 0 : Linux.temporaryFile | O_DIRECTORY
+    return flags & ~(O_NOFOLLOW | temporary)
+  }
+
   private func make(sharing ends: inout [Inode: [Descriptor]], in view: FileView?)
     throws(SnapshotObstacle) -> Descriptor?
   {
     switch kind {
     case .shared: return copy
-    case .named(let find): return find()?.reopened(as: flags & ~O_NOFOLLOW)
+    case .named(let find): return find()?.reopened(as: flagsOfReopening)
     case .nameless(let contents, let mode):
       guard let copy else { return nil }
       try contents.restore(into: copy)
       fchmod(copy.number, mode)
-      return copy.reopened(as: flags & ~(O_NOFOLLOW | O_DIRECTORY | Linux.temporaryFile))
+      return copy.reopened(as: flagsOfReopening)
     case .pipe(let capacity, let unread):
       guard let pair = ends[inode] ?? (try? Descriptor.pipe()).map({ [$0, $1] }),
         fcntl(pair[1].number, Self.setCapacity, capacity) == capacity,

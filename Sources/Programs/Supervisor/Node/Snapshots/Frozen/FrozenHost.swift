@@ -117,6 +117,7 @@ final class FrozenHost {
     for process in processes { try process.restoreThreads() }
     for disk in host.ownDisks { disk.follow(moves) }
     kernel?.files.follow(moves)
+    kernel?.namelessAtSnapshot = descriptors.nameless
     if let group = forks.first { host.program?.move(toGroup: group) }
   }
 }
