@@ -527,7 +527,10 @@ let testTargets: [(name: String, dependencies: [String])] = [
   ),
   (
     "ProgramTests",
-    ["orrery", "ProtocolKit", "Simulation", "Supervisor", "OrreryLinux", "OrreryWorkbench"]
+    [
+      "orrery", "ProtocolKit", "Simulation", "Supervisor", "OrreryLinux", "OrreryWorkbench",
+      "TestKit",
+    ]
   ),
   ("OrreryPlatformTests", ["OrreryPlatform"]),
   ("OrreryTestingTests", ["OrreryTesting"]),

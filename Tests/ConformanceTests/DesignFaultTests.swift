@@ -246,9 +246,9 @@ extension Design {
   }
 }
 
-/// The listed faults of every family happen, and break no promise; `DesignFaultAudits` runs them all.
+/// The listed faults happen, and break no promise; `DesignFaultAudits` runs all those of every family.
 @Suite struct DesignFaultFamilyTests {
-  @Test(arguments: Design.ofFamilies)
+  @Test(arguments: ["raft/steady", "replication/steady", "commit/steady", "dynamo/steady"])
   func `a sample of the faults hits, and the system keeps its promises`(reference: String) throws {
     try Design.expectHarmlessHits(of: reference, every: reference == "raft/steady" ? 1 : 40)
   }

@@ -1,5 +1,6 @@
 import Foundation
 import ProtocolKit
+import TestKit
 import Testing
 
 /// Every kind of caveat reaches the exit code and every format of every command that judges something.
@@ -63,10 +64,15 @@ import Testing
     #expect(missing == [], "\(format): \(text.prefix(2_000))")
   }
 
+  /// An audit tries every kind alone with every command; otherwise one command does, and the others try two.
+  private static func kinds(for command: String) -> [Caveat.Kind] {
+    isAuditing || command == commands[0] ? Caveat.Kind.allCases : [gaps[0], remarks[0]]
+  }
+
   @Test(arguments: commands)
   func `each kind decides the exit code, and JSON says so`(command: String) throws {
     #expect(try run(command, "", planting: []).code == 0)
-    for kind in Caveat.Kind.allCases {
+    for kind in Self.kinds(for: command) {
       let result = try run(command, "--json", planting: [kind])
       let isGap = Self.gaps.contains(kind)
       #expect(result.code == (isGap ? 2 : 0), "\(kind): \(result.errors)")

@@ -93,6 +93,7 @@ def test_a_write_that_is_applied_twice_is_found_although_the_test_passes(library
     assert "`INCR` was applied twice" in wrong[0]["message"]
 
 
+@pytest.mark.slow
 def test_a_timeout_that_becomes_an_answer_is_found(library):
     assert re.search(r"wrong .*0 != 7.*cause: process-pause at redis", run(library, 1, MISTAKE="timeout"))
 

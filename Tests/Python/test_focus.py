@@ -32,6 +32,7 @@ def runs(lab, output):
     return {test["name"].split()[0]: test["runs"] for test in lab.report(output)["tests"]}
 
 
+@pytest.mark.slow
 def test_later_runs_begin_at_a_snapshot_and_leave_out_the_tests_without_threads_or_timers(lab):
     output = campaign(lab, SLEEPS, "--seed 1 --runs 12 --json", ORRERY_SNAPSHOTS="log")
     assert output.count("snapshot 0 restored") == 4 and "without a snapshot" not in output
@@ -40,6 +41,7 @@ def test_later_runs_begin_at_a_snapshot_and_leave_out_the_tests_without_threads_
     assert {test["outcome"] for test in lab.report(output)["tests"]} == {"always_passes"}
 
 
+@pytest.mark.slow
 def test_the_snapshot_of_pytest_comes_after_its_collection(lab):
     lab.write("test_it.py", SLEEPS)
     output = lab.orrery(f"test --jobs 1 -q --seed 9 --runs 2 --json -- {sys.executable} -m pytest", 2, PATH=PATH,
@@ -104,6 +106,7 @@ def repository(lab):
     pytest.param(["shop.py", "test_b.py"], ALL, marks=pytest.mark.slow),
     pytest.param(["speedups.c", "test_b.py"], ALL, marks=pytest.mark.slow),
     pytest.param([], ALL, marks=pytest.mark.slow)])
+@pytest.mark.slow
 def test_a_change_selects_the_tests_that_it_can_affect(repository, changed, selected):
     for name in changed:
         repository.write(name, FILES.get(name, "") + "\n")

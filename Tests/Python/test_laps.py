@@ -21,6 +21,7 @@ def replay(lab, test, code=1):
     return lab.orrery(shlex.join(["test", "-q", *shlex.split(test["replay"])[2:]]), code, PATH=PATH)
 
 
+@pytest.mark.slow
 def test_a_rare_draw_of_random_bytes_is_found_and_replays_as_a_single_lap(lab):
     answer = run_suite(lab, {"test_it.py": BYTES}, UNITTEST, OPTIONS)
     rare, sound = by_name(answer)["test_rare"], by_name(answer)["test_adds"]
@@ -31,6 +32,7 @@ def test_a_rare_draw_of_random_bytes_is_found_and_replays_as_a_single_lap(lab):
     assert sound["outcome"] == "always_passes" and sound["passed_laps"] >= 2
 
 
+@pytest.mark.slow
 def test_a_generator_that_was_seeded_before_the_test_needs_the_earlier_laps(lab):
     rare = by_name(run_suite(lab, {"test_it.py": GENERATOR}, UNITTEST, OPTIONS))["test_rare"]
     assert (rare["outcome"], rare["cause"]["kinds"]) == ("flaky", ["random-bytes", "laps"])
@@ -68,6 +70,7 @@ def test_a_thread_that_polls_in_python_lets_time_pass(lab):
     ("calls = []\ndef check(): calls.append(1); assert len(calls) < 2\n", "twice"),
     ("calls = []\ndef check(): calls.append(1); assert len(calls) < 20\n", "lap 20"),
     ("numbers = random.Random(5)\ndef check(): assert numbers.randrange(16)\n", "lap 3")])
+@pytest.mark.slow
 def test_what_needs_earlier_laps_in_every_seed_is_no_finding(lab, body, lap):
     answer = run_suite(lab, {"test_it.py": HEAD + "    def test_used(self): check()\n" + body}, UNITTEST, OPTIONS)
     used = by_name(answer)["test_used"]

@@ -93,6 +93,7 @@ def test_a_limit_leaves_the_signatures_of_findings_alone(lab):
     "import threading; threading.Event().wait()",
     "import os; os.read(os.pipe()[0], 1)",
 ], ids=["own-limit", "deadlock", "endless-wait"])
+@pytest.mark.slow
 def test_what_is_the_programs_own_stays_a_finding(lab, program):
     assert "Orrery's limit" not in run(lab, program, "", 1)
 

@@ -7,6 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 ROOT = Path(__file__).resolve().parents[2]
 
 
@@ -25,6 +27,7 @@ def test_the_generated_pages_are_current():
     assert (done.returncode, done.stderr) == (0, "")
 
 
+@pytest.mark.slow
 def test_a_changed_default_makes_its_page_stale(tmp_path):
     docs = shutil.copytree(ROOT / "docs", tmp_path / "docs")
     faults, raft = docs / "reference/fault-kinds.md", docs / "settings/consensus-protocols.md"
@@ -65,6 +68,7 @@ def test_a_setting_gets_its_default_from_the_program_and_keeps_its_meaning(tmp_p
     assert text.startswith("Before.\n") and text.endswith("After.\n")
 
 
+@pytest.mark.slow
 def test_a_setting_without_a_meaning_fails_the_check(tmp_path):
     docs = shutil.copytree(ROOT / "docs", tmp_path / "docs")
     page = docs / "settings/consensus-protocols.md"

@@ -63,6 +63,7 @@ def test_only_servers_that_answered_count_as_read(lab, trait, reads, unread):
     assert lab.report(run(lab, trait, reads, 0)).get("clients", {}).get("unread_servers") == unread
 
 
+@pytest.mark.slow
 def test_a_replica_that_lacks_an_element_is_a_finding(lab):
     finding = lab.finding(run(lab, "drops", "local", 1))
     assert (finding["property"], finding["node"]) == ("replicas-converge", "n3")

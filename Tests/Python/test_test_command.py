@@ -208,6 +208,7 @@ def test_shards_merge_to_the_table_of_the_whole_campaign(lab):
     assert text.startswith("1 flaky, all known, 1 always passes (16 runs, 2 parts)") and "orrery test " in text
 
 
+@pytest.mark.slow
 def test_merge_names_the_date_of_a_shard_and_the_command_that_resumes_it(lab):
     for part in 1, 2:
         lab.orrery(f"test --jobs 1 --runs 2 --seed 1 --date 2027-03-0{part} --part {part}/2 --results {part}.jsonl"
@@ -254,6 +255,7 @@ def test_git_accepts_the_workspace(lab):
     shell(lab, "git status", options="--runs 1 --seed 1")
 
 
+@pytest.mark.slow
 def test_without_phases_a_test_runs_while_it_makes_progress(lab):
     assert "ok every" in alone(lab, "for lap in $(seq 20); do sleep 60; echo $lap; done", 0)
     assert "but still polls" in alone(lab, "while :; do sleep 4; done", 2)
@@ -276,6 +278,7 @@ def test_what_a_lone_test_cannot_have_is_refused(lab, more, message):
     assert message in alone(lab, "true", 65, **more)
 
 
+@pytest.mark.slow
 def test_a_plugin_that_replaces_the_totals_of_pytest_fails_no_test(lab):
     lab.write("pretty_mock.py", "from _pytest.terminal import TerminalReporter as Reporter\n"
               "Reporter.summary_stats = Reporter.short_test_summary = lambda self: None")

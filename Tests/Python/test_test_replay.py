@@ -122,6 +122,7 @@ def test_a_replay_that_lacks_its_failure_tries_neighbours_and_never_passes(lab):
     assert [caveat["kind"] for caveat in record["caveats"]] == ["not-reproduced"]
 
 
+@pytest.mark.slow
 def test_the_name_of_a_run_selects_its_tests_in_another_checkout(lab):
     lab.write("test_suite.py", """import unittest
 seen = []
@@ -148,6 +149,7 @@ def test_a_bad_name_of_a_run_is_refused(lab, options, words):
 
 
 @pytest.mark.parametrize("command", ["/bin/false", "./race", "python3 -c 'import os; os.read(os.pipe()[0], 1)'"])
+@pytest.mark.slow
 def test_the_text_names_no_node_and_no_scenario(lab, command):
     lab.write("race.c", """#include <pthread.h>
 #include <unistd.h>

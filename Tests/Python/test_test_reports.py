@@ -72,6 +72,7 @@ class Cart(unittest.TestCase):
     assert classes == {"test_parses": "json.decoder.JSONDecodeError", "test_seed": "KeyError"}
 
 
+@pytest.mark.slow
 def test_the_job_summary_names_the_cause(lab):
     lab.write("test_cart.py", SUITE)
     campaign(lab, "--runs 8 --vary time-zone --stalls none", "python3 -S -m unittest test_cart.Cart.test_day",

@@ -229,6 +229,7 @@ def suite(lab, text, flags="--runs 1"):
     lab.orrery(f"test --seed 1 --jobs 1 --control off {flags} -- {command}")
 
 
+@pytest.mark.slow
 def test_readings_in_a_test_differ_by_a_microsecond_and_never_go_back(lab):
     suite(lab, """
 there, back, last = os.pipe(), os.pipe(), 0

@@ -29,6 +29,7 @@ def test_a_correct_broker_passes_although_operations_time_out(lab):
 @pytest.mark.parametrize("flaw, anomaly", [
     ("loses", "lost-write"), ("duplicates", "duplicate"), ("ignores-aborts", "G1a"), ("tears", "torn-transaction"),
     ("forgets-commits", "lost-commit"), ("skips", "group-skip")])
+@pytest.mark.slow
 def test_each_flaw_is_found(lab, flaw, anomaly):
     finding = lab.finding(run(lab, flaw, 1, **({"transactions": 0} if flaw == "loses" else {})))
     assert (finding["property"], finding["anomaly"]) == ("log", anomaly)

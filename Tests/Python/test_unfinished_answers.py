@@ -61,10 +61,12 @@ IDS = {"workload": "unique-ids", "count": 5, "rate": 40,
 
 
 @pytest.mark.parametrize("kind", ["crash", "graceful-stop", "process-kill"])
+@pytest.mark.slow
 def test_a_body_without_a_length_that_a_fault_cuts_short_is_no_answer(lab, kind):
     run(lab, NAMES, ["8"], IDS, faults(kind, "2s", "3s"), 0)
 
 
+@pytest.mark.slow
 def test_a_whole_body_without_a_length_is_an_answer(lab):
     assert "name-" in lab.finding(run(lab, NAMES, ["0"], IDS, faults("crash", "2s"), 1))["detail"]
 

@@ -182,6 +182,7 @@ def suite(lab, program):
     ("punctual35", "stall", "a stall of 50 ms "),
     ("quick9", "stall", "a stall of 10 ms between two readings of the clock"),
 ])
+@pytest.mark.slow
 def test_each_kind_is_found_and_named_and_its_command_repeats_it(lab, suite, name, kind, words):
     [test] = suite(name, 1, "--runs 32")["tests"]
     assert (test["outcome"], test["cause"]["kinds"]) == ("flaky", [kind]) and words in test["cause"]["text"]
@@ -208,6 +209,7 @@ def test_a_bad_option_is_refused(suite, option, hint):
     assert hint in suite("day", 64, option, json=False)
 
 
+@pytest.mark.slow
 def test_the_stalls_of_a_test_do_not_depend_on_its_position(suite):
     others = " ".join(f"joins{number}" for number in range(40))
     seeds = []
@@ -218,6 +220,7 @@ def test_the_stalls_of_a_test_do_not_depend_on_its_position(suite):
     assert seeds[0] == seeds[1] != []
 
 
+@pytest.mark.slow
 def test_a_test_that_needs_a_long_stall_is_listed_apart_until_the_tolerance_covers_it(lab, suite):
     names = " ".join(f"sleeps900_{number}" for number in range(4))
     summary = suite(names, 0, "--runs 32 --vary none --junit j.xml --results r --max-failures 1")
@@ -237,6 +240,7 @@ def test_a_failure_that_an_overloaded_run_also_has_within_the_tolerance_is_flaky
     assert lab.orrery("test -q --jobs 1 --seed 7 --runs 2 -- sh suite.sh", 1, PATH=PATH).startswith("1 flaky")
 
 
+@pytest.mark.slow
 def test_causes_do_not_depend_on_the_number_of_workers(lab, program):
     shutil.copy(program, lab.folder)
     outputs = [lab.orrery(f"test -q --json --jobs {jobs} --seed 1 --runs 16 -- ./suite zone random sleeps45",
@@ -310,6 +314,7 @@ def test_a_certificate_that_only_a_moved_date_outlasts_is_no_finding(lab, script
     assert "keep the day with --pin date" in text and "flaky" not in text
 
 
+@pytest.mark.slow
 def test_a_scenario_can_ask_for_variations(lab):
     def fuzz(options, code):
         lab.write("s.json5", json.dumps({

@@ -157,6 +157,7 @@ def test_a_health_check_stops_the_boot_only_if_something_awaits_it(shop, worker,
     assert ("did not pass its health check" if code else "health check, which nothing awaits") in output
 
 
+@pytest.mark.slow
 def test_errors_under_faults_are_listed_and_do_not_fail_the_command(shop):
     summary = shop.report(run(shop, f"{FAULTS} --seed 1 --runs 4 --json", 0, tests=12))
     expected = [test for test in summary["tests"] if test["outcome"] == "expected_errors"]
@@ -224,12 +225,14 @@ def test_a_service_that_cannot_start_is_named_if_the_tests_need_it_or_not(shop):
 @pytest.mark.parametrize("test, row", [
     ("lambda self: self.assertEqual(1, 2)", "1 != 2"),
     ("lambda self: os.path.exists('warm') or open('warm', 'w') and {}['cold']", "KeyError")])
+@pytest.mark.slow
 def test_a_failure_without_faults_is_neither_excused_nor_a_wrong_answer(shop, test, row):
     shop.write("test_shop.py", f"{SUITE}Shop.test_last = {test}")
     output = run(shop, f"{FAULTS} --seed 1 --runs 2", 0)
     assert re.search(rf"fail without faults: test_last.*{row}", output) and "wrong" not in output
 
 
+@pytest.mark.slow
 def test_a_command_that_names_no_test_and_always_fails_is_not_excused(shop):
     shop.write("check.py", f"{SUITE}try: call('POST', 'k')\nfinally: raise ValueError('always')")
     output = shop.orrery(f"test --with compose.yaml {FAULTS} --seed 1 --runs 2 -- python3 -S check.py", 2, TESTS="0")
@@ -266,6 +269,7 @@ Shop = type("Shop", (unittest.TestCase,), {f"test_{n}": test for n in range(3)})
     assert "3 with only expected errors" in run(shop, f"{FAULTS} --seed 1 --runs 8", 0)
 
 
+@pytest.mark.slow
 def test_a_stuck_service_is_found_although_the_runner_announces_no_test(shop):
     shop.write("check.py", SUITE + """
 try: count(unittest.TestCase()); error = ""
